@@ -41,7 +41,7 @@ public final class AdminClient {
     private record IdleConnection(AdminHttpConnection connection, long sinceNanos) {}
 
     /// @param authorization value of the header, or null for none
-    /// @param trust who vouches for an https node; null for those that the JDK trusts
+    /// @param sslContext who vouches for an https node; null for those that the JDK trusts
     /// @param timeout for one answer
     public AdminClient(
             URI server,

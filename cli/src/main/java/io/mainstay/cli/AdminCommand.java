@@ -120,7 +120,7 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         return injected.commandLine();
     }
 
-    /// Prints `answer` as JSON, or what `table` makes of it.
+    /// Prints `response` as JSON, or what `table` makes of it.
     protected final void show(@Nullable Object response, java.util.function.Supplier<TextTable> table) {
         if (quiet) {
             return;
@@ -151,9 +151,10 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         out().flush();
     }
 
-    /// Says what a command brings about; asks on a terminal whether to go on, and goes on in a script.
+    /// Says what a command brings about; asks on a terminal whether to go on, and goes on in a
+    /// script.
     ///
-    /// @param consequence empty: there is nothing to say
+    /// @param warning empty: there is nothing to say
     protected final void warnOrConfirm(boolean yes, String warning) {
         if (warning.isEmpty()) {
             return;

@@ -35,7 +35,7 @@ final class AdminHttpConnection {
         this.in = new BufferedInputStream(socket.getInputStream(), 16 * 1024);
     }
 
-    /// @param trust who vouches for an https node; null for those that the JDK trusts
+    /// @param sslContext who vouches for an https node; null for those that the JDK trusts
     /// @param timeout for the connection, and for each answer of a TLS handshake
     static AdminHttpConnection open(URI server, @Nullable SSLContext sslContext, Duration timeout)
             throws IOException {
@@ -202,6 +202,6 @@ final class AdminHttpConnection {
     }
 
     /// @param body to be read to its end before the next request
-    /// @param stays whether there may be a next one
+    /// @param keepAlive whether there may be a next one
     record HttpResponse(int status, AdminResponseBody body, boolean keepAlive) {}
 }

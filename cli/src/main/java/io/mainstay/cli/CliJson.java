@@ -29,7 +29,7 @@ public final class CliJson {
         return parse(text, "the answer is not JSON: is this the admin API of a Mainstay node?");
     }
 
-    /// @param otherwise what is said if `text` is not one JSON value
+    /// @param errorMessage what is said if `text` is not one JSON value
     public static @Nullable Object parse(String text, String errorMessage) {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             parser.nextToken();

@@ -13,7 +13,7 @@ public final class CommandTree {
     private final CommandLine root;
     private final @Nullable String invoked;
 
-    /// @param called name of the only command that is made; null for all
+    /// @param invoked name of the only command that is made; null for all
     public CommandTree(CommandLine root, @Nullable String invoked) {
         this.root = root;
         this.invoked = invoked;

@@ -8,7 +8,7 @@ import java.util.List;
 /// Where the admin API lists names of one kind.
 ///
 /// @param path with its query
-/// @param member of an item that is the name
+/// @param nameField of an item that is the name
 record CompletionEndpoint(String path, String nameField) {
 
     static @Nullable CompletionEndpoint of(String label, AdminCommand command) {

@@ -18,7 +18,7 @@ public final class JsonFileReader {
     private JsonFileReader() {}
 
     /// @param file `-` means `in`
-    /// @param expected what to give, for whoever gave something else
+    /// @param hint what to give, for whoever gave something else
     public static Object read(Path file, InputStream in, String hint) {
         boolean piped = file.toString().equals(STANDARD_INPUT);
         String name = piped ? "standard input" : file.toString();

@@ -35,7 +35,7 @@ public class FieldReader {
 
     /// How many things follow.
     ///
-    /// @param atLeastBytesEach what the smallest of them takes
+    /// @param minBytesEach what the smallest of them takes
     public int count(int minBytesEach) {
         long count = number();
         Check.that(

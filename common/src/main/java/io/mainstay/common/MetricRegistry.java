@@ -8,7 +8,7 @@ public interface MetricRegistry {
 
     /// Registers a figure that goes up and down.
     ///
-    /// @param now read at each scrape, on any thread; must not block
+    /// @param value read at each scrape, on any thread; must not block
     void gauge(Metric metric, DoubleSupplier value);
 
     /// Registers one that only grows while the process runs. See [#gauge].

@@ -8,7 +8,7 @@ public final class NamespaceName {
     /// Characters.
     public static final int MAX_LENGTH = 64;
 
-    /// What [#isGood] takes, for messages.
+    /// What [#isValid] takes, for messages.
     public static final String RULE =
             "1 to 64 letters a to z or A to Z, digits, '.', '_' or '-', beginning with a letter or digit";
 

@@ -12,7 +12,7 @@ public interface NumberedEnum {
 
     /// Decodes a number that Mainstay wrote.
     ///
-    /// @throws Check.BrokenAssumption if no constant has that number
+    /// @throws Check.InvariantViolation if no constant has that number
     static <E extends Enum<E> & NumberedEnum> E of(Class<E> type, long number) {
         E found = find(type, number);
         if (found == null) {

@@ -36,20 +36,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// `mainstay backup` of a node that clients use, and `mainstay restore` of what came out.
 class BackupTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String[] QUEUES = {"orders", "invoices", "mails"};
 
     /// So many that the node keeps their index in files, and has taken a snapshot.
     private static final int BACKLOG = 40_000;
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     @SuppressWarnings("NullAway.Init")
     private static NodeProcess node;
 
     @BeforeAll
-    static void begin() throws Exception {
-        node = NodeProcess.start(folder.resolve("node"), "journal.segment-bytes=16MiB");
+    static void setUp() throws Exception {
+        node = NodeProcess.start(directory.resolve("node"), "journal.segment-bytes=16MiB");
         try (Connection connection = connect(node);
                 Channel channel = connection.createChannel()) {
             channel.queueDeclare("backlog", true, false, false, null);
@@ -58,12 +58,12 @@ class BackupTest {
             for (int i = 0; i < BACKLOG; i++) {
                 channel.basicPublish("", "backlog", MessageProperties.PERSISTENT_BASIC, body);
             }
-            channel.waitForConfirmsOrDie(PATIENCE.toMillis());
+            channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
         }
     }
 
     @AfterAll
-    static void end() {
+    static void tearDown() {
         if (node != null) {
             node.close();
         }
@@ -71,29 +71,29 @@ class BackupTest {
 
     private static Connection connect(NodeProcess to) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setHandshakeTimeout((int) PATIENCE.toMillis());
+        factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
         factory.setHost("127.0.0.1");
         factory.setPort(to.amqpPort());
         return factory.newConnection();
     }
 
-    private record Ended(int exitCode, String said) {}
+    private record CommandResult(int exitCode, String output) {}
 
-    private static Ended run(String... arguments) {
+    private static CommandResult run(String... arguments) {
         StringWriter said = new StringWriter();
         PrintWriter to = new PrintWriter(said, true);
         int code = Main.commandLine(ServerNode::start).setOut(to).setErr(to).execute(arguments);
-        return new Ended(code, said.toString());
+        return new CommandResult(code, said.toString());
     }
 
     private static Path backup(String name) {
-        Path file = folder.resolve(name);
-        Ended ended = run("backup", file.toString(), "--server", node.httpUrl());
-        assertThat(ended.exitCode()).as(ended.said()).isZero();
+        Path file = directory.resolve(name);
+        CommandResult ended = run("backup", file.toString(), "--server", node.httpUrl());
+        assertThat(ended.exitCode()).as(ended.output()).isZero();
         return file;
     }
 
-    private static Ended restore(Path file, Path data) {
+    private static CommandResult restore(Path file, Path data) {
         return run("restore", file.toString(), "--data", data.toString());
     }
 
@@ -105,7 +105,7 @@ class BackupTest {
     }
 
     @Test
-    void whatWasConfirmedBeforeItIsInItAndEachQueueHasNoGap() throws Exception {
+    void backupHasEveryConfirmedMessageWithoutGaps() throws Exception {
         AtomicInteger confirmed = new AtomicInteger();
         AtomicInteger stop = new AtomicInteger();
         try (Connection connection = connect(node);
@@ -117,21 +117,21 @@ class BackupTest {
             }
             channel.confirmSelect();
             Thread publisher = Thread.ofVirtual().start(() -> publish(channel, confirmed, stop));
-            Conditions.await("some messages", PATIENCE, () -> confirmed.get() > 200);
+            Conditions.await("some messages", TIMEOUT, () -> confirmed.get() > 200);
             int before = confirmed.get();
             Path file = backup("under-load.backup");
             stop.set(1);
             publisher.join();
 
-            Path home = folder.resolve("restored");
+            Path home = directory.resolve("restored");
             // As a restore leaves it that was refused for want of space.
             Files.createDirectories(home.resolve("data"));
             Files.createFile(home.resolve("data/lock"));
-            Ended restored = restore(file, home.resolve("data"));
-            assertThat(restored.exitCode()).as(restored.said()).isZero();
-            assertThat(restored.said()).contains("4 queues with ");
+            CommandResult restored = restore(file, home.resolve("data"));
+            assertThat(restored.exitCode()).as(restored.output()).isZero();
+            assertThat(restored.output()).contains("4 queues with ");
             try (NodeProcess second = NodeProcess.start(home)) {
-                assertThat(clusterOf(home)).isNotEqualTo(clusterOf(folder.resolve("node")));
+                assertThat(clusterOf(home)).isNotEqualTo(clusterOf(directory.resolve("node")));
                 try (Connection reading = connect(second);
                         Channel reader = reading.createChannel()) {
                     for (String queue : QUEUES) {
@@ -153,7 +153,7 @@ class BackupTest {
                     byte[] body = Integer.toString(i).getBytes(StandardCharsets.UTF_8);
                     channel.basicPublish("all", "", MessageProperties.PERSISTENT_BASIC, body);
                 }
-                channel.waitForConfirmsOrDie(PATIENCE.toMillis());
+                channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
                 confirmed.set(last);
             }
         } catch (Exception e) {
@@ -174,40 +174,40 @@ class BackupTest {
     }
 
     @Test
-    void whatIsNoWholeBackupIsRefusedAndNothingIsReplaced() throws Exception {
+    void incompleteBackupIsRejectedAndNothingIsReplaced() throws Exception {
         Path whole = backup("whole.backup");
-        assertThat(run("restore", "--check", whole.toString()).said()).contains("is whole");
-        assertThat(run("backup", whole.toString(), "--server", node.httpUrl()).said())
+        assertThat(run("restore", "--check", whole.toString()).output()).contains("is whole");
+        assertThat(run("backup", whole.toString(), "--server", node.httpUrl()).output())
                 .contains("is there already");
 
         byte[] bytes = Files.readAllBytes(whole);
-        Path other = folder.resolve("other.backup");
+        Path other = directory.resolve("other.backup");
         Files.write(other, Arrays.copyOf(bytes, bytes.length - 9));
-        assertThat(run("restore", "--check", other.toString()).said()).contains("is cut off");
+        assertThat(run("restore", "--check", other.toString()).output()).contains("is cut off");
         byte[] flipped = bytes.clone();
         flipped[bytes.length / 2] ^= 1;
         Files.write(other, flipped);
-        assertThat(run("restore", "--check", other.toString()).said()).contains("is damaged");
+        assertThat(run("restore", "--check", other.toString()).output()).contains("is damaged");
         Files.writeString(other, "{\"queues\": []}");
-        assertThat(run("restore", "--check", other.toString()).said())
+        assertThat(run("restore", "--check", other.toString()).output())
                 .contains("is no backup of Mainstay");
-        assertThat(run("restore", "--check", folder.resolve("none").toString()).exitCode())
+        assertThat(run("restore", "--check", directory.resolve("none").toString()).exitCode())
                 .isEqualTo(5);
 
-        Path used = folder.resolve("node/data");
-        assertThat(restore(whole, used).said()).contains("is not empty");
+        Path used = directory.resolve("node/data");
+        assertThat(restore(whole, used).output()).contains("is not empty");
     }
 
     /// It reads from a pipe, so it is in the middle as long as the test likes.
     @Test
-    void aRestoreThatIsKilledIsNoNodeAndBeginsAgain() throws Exception {
+    void killedRestoreLeavesNoNodeAndCanBeRepeated() throws Exception {
         byte[] whole = Files.readAllBytes(backup("killed.backup"));
-        Path pipe = folder.resolve("pipe");
+        Path pipe = directory.resolve("pipe");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-        Path home = folder.resolve("killed");
+        Path home = directory.resolve("killed");
         Path data = home.resolve("data");
-        Program.Started restoring =
-                new Program(folder)
+        CliRunner.RunningCommand restoring =
+                new CliRunner(directory)
                         .start(
                                 Map.of(),
                                 null,
@@ -219,23 +219,23 @@ class BackupTest {
             half.write(whole, 0, whole.length / 2);
             Conditions.await(
                     "the journal to be written",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> Files.exists(data.resolve("journal")));
             restoring.process().destroyForcibly().waitFor();
         } catch (IOException killedWhileItWasWritten) {
             assertThat(restoring.process().isAlive()).isFalse();
         }
 
-        assertThat(run("start", "--data", data.toString()).said())
+        assertThat(run("start", "--data", data.toString()).output())
                 .contains("a restore into")
                 .contains("did not come to its end");
-        Ended again = restore(folder.resolve("killed.backup"), data);
-        assertThat(again.exitCode()).as(again.said()).isZero();
-        assertThat(again.said()).contains("queues with ");
+        CommandResult again = restore(directory.resolve("killed.backup"), data);
+        assertThat(again.exitCode()).as(again.output()).isZero();
+        assertThat(again.output()).contains("queues with ");
     }
 
     @Test
-    void whoGoesAwayInTheMiddleDoesNotKeepTheNextOneOut() throws Exception {
+    void clientThatDisconnectsMidBackupDoesNotBlockTheNextBackup() throws Exception {
         try (Socket socket = new Socket("127.0.0.1", port())) {
             socket.setReceiveBufferSize(4096);
             OutputStream out = socket.getOutputStream();
@@ -249,12 +249,12 @@ class BackupTest {
         }
         Conditions.await(
                 "the node to notice",
-                PATIENCE,
+                TIMEOUT,
                 () ->
                         run(
                                                 "backup",
                                                 "--force",
-                                                folder.resolve("next.backup").toString(),
+                                                directory.resolve("next.backup").toString(),
                                                 "--server",
                                                 node.httpUrl())
                                         .exitCode()

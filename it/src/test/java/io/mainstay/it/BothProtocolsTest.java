@@ -29,16 +29,16 @@ import java.util.regex.Pattern;
 /// One registry, two protocols: whoever registers an instance over one of them, everybody sees it, and what becomes of it, over both.
 class BothProtocolsTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int LONG_LEASE_SECONDS = 600;
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     @SuppressWarnings("NullAway.Init")
     private static NodeProcess node;
 
     @SuppressWarnings("NullAway.Init")
-    private EurekaCalls eureka;
+    private EurekaTestClient eureka;
 
     @SuppressWarnings("NullAway.Init")
     private MainstayClient watcher;
@@ -48,17 +48,17 @@ class BothProtocolsTest {
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(folder);
+        node = NodeProcess.start(directory);
     }
 
     @AfterAll
-    static void end() {
+    static void tearDown() {
         node.close();
     }
 
     @BeforeEach
     void watch() {
-        eureka = new EurekaCalls(node.eurekaUrl());
+        eureka = new EurekaTestClient(node.eurekaUrl());
         watcher = client(node.grpcPort());
         orders = watcher.subscribe("orders");
     }
@@ -68,7 +68,7 @@ class BothProtocolsTest {
         watcher.close();
         eureka.cancelAll();
         Conditions.await(
-                "no stream", PATIENCE, () -> metrics().contains("mainstay_push_streams 0.0"));
+                "no stream", TIMEOUT, () -> metrics().contains("mainstay_push_streams 0.0"));
     }
 
     private static String metrics() throws Exception {
@@ -84,17 +84,17 @@ class BothProtocolsTest {
     }
 
     @Test
-    void streamsAreToldTheWholeLifeOfWhatAEurekaClientRegisters() throws Exception {
+    void streamsSeeTheLifecycleOfAEurekaInstance() throws Exception {
         Subscription zoneA = watcher.subscribe("orders", Selector.zone("a"));
         assertThat(eureka.register("ORDERS", "e-1", LONG_LEASE_SECONDS)).isEqualTo(204);
         awaitStream("e-1", InstanceStatus.UP);
-        Instance told = streamed("e-1");
-        assertThat(told.host()).isEqualTo("127.0.0.1");
-        assertThat(told.port()).isEqualTo(8080);
+        Instance notified = streamedInstance("e-1");
+        assertThat(notified.host()).isEqualTo("127.0.0.1");
+        assertThat(notified.port()).isEqualTo(8080);
         // Eureka's zone is what the metadata says.
-        assertThat(told.zone()).isEqualTo("a");
-        assertThat(told.metadata()).containsEntry("zone", "a");
-        Conditions.await("the selection", PATIENCE, () -> zoneA.view().instances().size() == 1);
+        assertThat(notified.zone()).isEqualTo("a");
+        assertThat(notified.metadata()).containsEntry("zone", "a");
+        Conditions.await("the selection", TIMEOUT, () -> zoneA.view().instances().size() == 1);
 
         assertThat(override("PUT", "e-1")).isEqualTo(200);
         awaitStream("e-1", InstanceStatus.OUT_OF_SERVICE);
@@ -108,11 +108,11 @@ class BothProtocolsTest {
     }
 
     @Test
-    void anInstanceWhoseEurekaLeaseEndsIsGoneForStreamsToo() throws Exception {
+    void expiredEurekaInstanceIsRemovedForStreamsToo() throws Exception {
         // It lives as long as it takes to be seen.
         Conditions.await(
                 "e-1 in the stream",
-                PATIENCE,
+                TIMEOUT,
                 () -> {
                     if (eureka.renew("ORDERS", "e-1") == 404) {
                         eureka.register("ORDERS", "e-1", 2);
@@ -125,7 +125,7 @@ class BothProtocolsTest {
     }
 
     @Test
-    void eurekaClientsSeeTheWholeLifeOfWhatAStreamRegisters() throws Exception {
+    void eurekaClientsSeeTheLifecycleOfAStreamingInstance() throws Exception {
         try (MainstayClient owner = client(node.grpcPort())) {
             var registration =
                     owner.register(
@@ -133,9 +133,9 @@ class BothProtocolsTest {
                                     .zone("b")
                                     .metadata("version", "2")
                                     .build());
-            registration.acknowledged().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            registration.acknowledged().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             // It was acknowledged, so it is visible.
-            String shown = shown("s-1");
+            String shown = eurekaInstanceJson("s-1");
             assertThat(shown).contains("8081").contains("version");
             assertThat(statusIn(shown)).isEqualTo("UP");
             awaitStream("s-1", InstanceStatus.UP);
@@ -146,35 +146,35 @@ class BothProtocolsTest {
             assertThat(override("DELETE", "s-1")).isEqualTo(200);
             awaitEureka("s-1", "UP");
 
-            owner.drain().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            owner.drain().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             awaitEureka("s-1", "OUT_OF_SERVICE");
             awaitStream("s-1", InstanceStatus.OUT_OF_SERVICE);
-            registration.cancel().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            registration.cancel().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(eureka.status("ORDERS", "s-1")).isEqualTo(404);
             awaitNoStream("s-1");
         }
     }
 
     @Test
-    void anInstanceWhoseStreamIsLostIsGoneForEurekaClientsToo() throws Exception {
+    void instanceWithALostStreamIsRemovedForEurekaClientsToo() throws Exception {
         try (FaultProxy proxy = FaultProxy.open(node.grpcPort());
                 MainstayClient owner = client(proxy.port())) {
             owner.register(Instance.of("orders", "s-1", "127.0.0.1", 8081).build())
                     .acknowledged()
-                    .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(eureka.status("ORDERS", "s-1")).isEqualTo(200);
             proxy.refuseConnections();
             proxy.resetConnections();
-            Conditions.await("the eviction", PATIENCE, () -> eureka.status("ORDERS", "s-1") == 404);
+            Conditions.await("the eviction", TIMEOUT, () -> eureka.status("ORDERS", "s-1") == 404);
             awaitNoStream("s-1");
             proxy.acceptConnections();
-            Conditions.await("its return", PATIENCE, () -> eureka.status("ORDERS", "s-1") == 200);
+            Conditions.await("its return", TIMEOUT, () -> eureka.status("ORDERS", "s-1") == 200);
             awaitStream("s-1", InstanceStatus.UP);
         }
     }
 
     @Test
-    void metricsCountStreamsAndWhatTheyAreTold() throws Exception {
+    void metricsCountStreamsAndTheirUpdates() throws Exception {
         assertThat(eureka.register("ORDERS", "e-1", LONG_LEASE_SECONDS)).isEqualTo(204);
         awaitStream("e-1", InstanceStatus.UP);
         assertThat(metrics())
@@ -196,7 +196,7 @@ class BothProtocolsTest {
         return node.eurekaUrl() + "apps/ORDERS/" + id;
     }
 
-    private String shown(String id) throws IOException, InterruptedException {
+    private String eurekaInstanceJson(String id) throws IOException, InterruptedException {
         return TestHttp.get(url(id)).body();
     }
 
@@ -208,14 +208,14 @@ class BothProtocolsTest {
     private void awaitEureka(String id, String status) {
         Conditions.await(
                 id + " " + status + " over Eureka's protocol",
-                PATIENCE,
-                () -> statusIn(shown(id)).equals(status));
+                TIMEOUT,
+                () -> statusIn(eurekaInstanceJson(id)).equals(status));
     }
 
     private void awaitStream(String id, InstanceStatus status) {
         Conditions.await(
                 id + " " + status + " in the stream",
-                PATIENCE,
+                TIMEOUT,
                 () ->
                         orders.view().instances().stream()
                                 .anyMatch(
@@ -227,13 +227,13 @@ class BothProtocolsTest {
     private void awaitNoStream(String id) {
         Conditions.await(
                 "no " + id + " in the stream",
-                PATIENCE,
+                TIMEOUT,
                 () ->
                         orders.view().instances().stream()
                                 .noneMatch(one -> one.instanceId().equals(id)));
     }
 
-    private Instance streamed(String id) {
+    private Instance streamedInstance(String id) {
         return orders.view().instances().stream()
                 .filter(one -> one.instanceId().equals(id))
                 .findFirst()

@@ -19,28 +19,28 @@ import java.util.Map;
 /// Commands as a person and a script run them, each in a process of its own, against a real node.
 class CommandsTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int INTERRUPTED = 130;
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     @SuppressWarnings("NullAway.Init")
     private static NodeProcess node;
 
     @BeforeAll
-    static void begin() {
-        node = NodeProcess.start(folder.resolve("node"));
+    static void setUp() {
+        node = NodeProcess.start(directory.resolve("node"));
     }
 
     @AfterAll
-    static void end() {
+    static void tearDown() {
         if (node != null) {
             node.close();
         }
     }
 
     private static Map<String, String> environment() {
-        return Map.of("MAINSTAY_SERVER", node.httpUrl(), "XDG_CONFIG_HOME", folder.toString());
+        return Map.of("MAINSTAY_SERVER", node.httpUrl(), "XDG_CONFIG_HOME", directory.toString());
     }
 
     private static String get(String path) throws Exception {
@@ -49,15 +49,15 @@ class CommandsTest {
 
     @Test
     void standardInputBecomesMessagesInTheirOrder() throws Exception {
-        Program program = new Program(folder);
+        CliRunner program = new CliRunner(directory);
         assertThat(program.run(environment(), "queue", "create", "lines").exitCode()).isZero();
-        Path input = folder.resolve("input.txt");
+        Path input = directory.resolve("input.txt");
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < 1_200; i++) {
             lines.append("m").append(i).append('\n');
         }
         Files.writeString(input, lines);
-        Program.Ended ended =
+        CliRunner.Result ended =
                 program.start(environment(), input, "publish", "lines", "--lines").await();
         assertThat(ended.out()).isEqualTo("published 1200 messages\n");
         assertThat(get("messaging/queues/lines")).contains("\"ready\":1200");
@@ -65,9 +65,9 @@ class CommandsTest {
     }
 
     @Test
-    void aSavedServerIsMeantByItsName() throws Exception {
-        Program program = new Program(folder);
-        Map<String, String> noServer = Map.of("XDG_CONFIG_HOME", folder.toString());
+    void savedServerIsSelectedByName() throws Exception {
+        CliRunner program = new CliRunner(directory);
+        Map<String, String> noServer = Map.of("XDG_CONFIG_HOME", directory.toString());
         String url = node.httpUrl();
         assertThat(
                         program.run(noServer, "server", "save", "mine", "--server", url, "--use")
@@ -80,33 +80,33 @@ class CommandsTest {
     }
 
     @Test
-    void controlCEndsATailWithoutAWordAndTakesItsQueueAlong() throws Exception {
-        Program.Started tail = new Program(folder).start(environment(), null, "tail", "amq.topic");
+    void controlCStopsTailSilentlyAndDeletesItsQueue() throws Exception {
+        CliRunner.RunningCommand tail = new CliRunner(directory).start(environment(), null, "tail", "amq.topic");
         Conditions.await(
                 "the tail's queue",
-                PATIENCE,
+                TIMEOUT,
                 () -> get("messaging/bindings").contains("mainstay.tail."));
         TestHttp.call(
                 "POST",
                 node.httpUrl() + "/api/v1/messaging/publish",
                 "{\"exchange\":\"amq.topic\",\"routingKey\":\"a.b\",\"payload\":\"hello\"}");
-        Conditions.await("the message", PATIENCE, () -> tail.out().contains("amq.topic a.b hello"));
+        Conditions.await("the message", TIMEOUT, () -> tail.out().contains("amq.topic a.b hello"));
         tail.interrupt();
-        Program.Ended ended = tail.await();
+        CliRunner.Result ended = tail.await();
         assertThat(ended.exitCode()).isEqualTo(INTERRUPTED);
         assertThat(ended.err()).isEmpty();
         Conditions.await(
                 "the end of its queue",
-                PATIENCE,
+                TIMEOUT,
                 () -> !get("messaging/queues").contains("mainstay.tail."));
     }
 
     @Test
-    void controlCEndsAWatchWithoutAWord() throws Exception {
-        Program.Started watch = new Program(folder).start(environment(), null, "registry", "watch");
+    void controlCStopsWatchSilently() throws Exception {
+        CliRunner.RunningCommand watch = new CliRunner(directory).start(environment(), null, "registry", "watch");
         Conditions.await(
                 "a change",
-                PATIENCE,
+                TIMEOUT,
                 () -> {
                     TestHttp.call(
                             "PUT",
@@ -117,7 +117,7 @@ class CommandsTest {
                     return watch.out().contains(" ADDED ORDERS o-");
                 });
         watch.interrupt();
-        Program.Ended ended = watch.await();
+        CliRunner.Result ended = watch.await();
         assertThat(ended.exitCode()).isEqualTo(INTERRUPTED);
         assertThat(ended.err()).isEmpty();
         assertThat(ended.out())

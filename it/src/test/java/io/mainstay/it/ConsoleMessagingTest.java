@@ -35,17 +35,17 @@ import java.util.Map;
 /// as an operator.
 class ConsoleMessagingTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String PASSWORD = "a long password";
     private static final String QUEUES = ".list tbody th";
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     @SuppressWarnings("NullAway.Init")
     private static NodeProcess node;
 
     @SuppressWarnings("NullAway.Init")
-    private static Browser browser;
+    private static HeadlessBrowser browser;
 
     @SuppressWarnings("NullAway.Init")
     private Connection client;
@@ -54,13 +54,13 @@ class ConsoleMessagingTest {
     private Channel channel;
 
     @BeforeAll
-    static void begin() throws Exception {
-        browser = Browser.open();
-        node = NodeProcess.start(folder);
+    static void setUp() throws Exception {
+        browser = HeadlessBrowser.open();
+        node = NodeProcess.start(directory);
         String users = node.httpUrl() + "/api/v1/users/";
         String body = "{\"password\":\"" + PASSWORD + "\"}";
         assertThat(TestHttp.call("PUT", users + "root", body).status()).isEqualTo(201);
-        browser.go(node.httpUrl());
+        browser.navigate(node.httpUrl());
         signIn("root");
         for (String role : List.of("OPERATOR", "VIEWER")) {
             // By the page's own session: the API takes it from this page only.
@@ -71,7 +71,7 @@ class ConsoleMessagingTest {
         }
         browser.click("Sign out");
         signIn("operator");
-        browser.complaints();
+        browser.errors();
     }
 
     private static void signIn(String user) {
@@ -83,7 +83,7 @@ class ConsoleMessagingTest {
     }
 
     @AfterAll
-    static void end() {
+    static void tearDown() {
         if (browser != null) {
             browser.close();
         }
@@ -95,7 +95,7 @@ class ConsoleMessagingTest {
     @BeforeEach
     void connect() throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setHandshakeTimeout((int) PATIENCE.toMillis());
+        factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
         factory.setPort(node.amqpPort());
         factory.setUsername("root");
         factory.setPassword(PASSWORD);
@@ -108,7 +108,7 @@ class ConsoleMessagingTest {
     @AfterEach
     void disconnect() {
         client.abort();
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     private void queue(String name, Map<String, Object> arguments) throws Exception {
@@ -136,7 +136,7 @@ class ConsoleMessagingTest {
     }
 
     @Test
-    void namesAndPayloadsOfClientsAreTextThatHidesNothing() throws Exception {
+    void clientNamesAndPayloadsAreShownAsLiteralText() throws Exception {
         String markup = "<img src=x onerror=harmed=1>";
         String turned = "invoice\u202efdp.exe";
         String longest = "q".repeat(255);
@@ -159,12 +159,12 @@ class ConsoleMessagingTest {
         browser.awaitText(QUEUES, markup);
         browser.awaitText(QUEUES, "invoiceU+202Efdp.exe");
         browser.awaitText(QUEUES, longest);
-        browser.width(800);
+        browser.resizeWidth(800);
         assertThat(
                         browser.script(
                                 "return document.documentElement.scrollWidth <= document.documentElement.clientWidth"))
                 .isEqualTo(true);
-        browser.width(1440);
+        browser.resizeWidth(1440);
 
         browser.click(markup);
         browser.awaitText("h1", markup);
@@ -177,7 +177,7 @@ class ConsoleMessagingTest {
         open("exchanges", "/", "events");
         Conditions.await(
                 "the queue in the picture",
-                PATIENCE,
+                TIMEOUT,
                 () ->
                         String.valueOf(
                                         browser.script(
@@ -207,7 +207,7 @@ class ConsoleMessagingTest {
         browser.click("Ready");
         Conditions.await(
                 "the fullest queue first",
-                PATIENCE,
+                TIMEOUT,
                 () -> browser.texts(QUEUES).getFirst().startsWith("depth"));
 
         browser.click("depth");
@@ -225,12 +225,12 @@ class ConsoleMessagingTest {
         browser.type("another");
         Conditions.await(
                 "the one that was searched for",
-                PATIENCE,
+                TIMEOUT,
                 () -> browser.texts(QUEUES).equals(List.of("another-depth")));
     }
 
     @Test
-    void deadLettersAreLookedAtAndMovedBack() throws Exception {
+    void deadLettersAreInspectedAndMovedBack() throws Exception {
         queue("orders", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "dead"));
         queue("dead", Map.of());
         publish("orders", 3);
@@ -248,7 +248,7 @@ class ConsoleMessagingTest {
         browser.click("Move messages\u2026");
         Conditions.await(
                 "the queue where it died",
-                PATIENCE,
+                TIMEOUT,
                 () ->
                         "orders"
                                 .equals(
@@ -292,12 +292,12 @@ class ConsoleMessagingTest {
         browser.awaitText("h1", "Queues");
         browser.awaitNoText(QUEUES, "by-hand");
         // The page may have asked for the queue at the moment when it went.
-        assertThat(browser.complaints())
+        assertThat(browser.errors())
                 .allMatch(each -> each.contains("/queues/by-hand?") && each.contains("404"));
     }
 
     @Test
-    void queuesExchangesBindingsAndPoliciesAreMadeAndChanged() throws Exception {
+    void queuesExchangesBindingsAndPoliciesAreCreatedAndChanged() throws Exception {
         open("queues");
         browser.click("New queue\u2026");
         browser.fill("name", "amq.mine");
@@ -342,11 +342,11 @@ class ConsoleMessagingTest {
         browser.click("Delete");
         browser.awaitText(".notice", "There is no policy");
         // The reserved name was refused.
-        assertThat(browser.complaints()).allMatch(line -> line.contains(" 400 "));
+        assertThat(browser.errors()).allMatch(line -> line.contains(" 400 "));
     }
 
     @Test
-    void aVirtualHostGoesOnlyWithItsNameTyped() throws Exception {
+    void deletingAVirtualHostRequiresTypingItsName() throws Exception {
         open("admin");
         browser.click("New virtual host\u2026");
         browser.fill("name", "team");
@@ -400,7 +400,7 @@ class ConsoleMessagingTest {
     }
 
     @Test
-    void anAdminLooksAfterUsersAndDefinitions() throws Exception {
+    void adminManagesUsersAndDefinitions() throws Exception {
         browser.click("Sign out");
         signIn("root");
         open("admin", "users");
@@ -415,7 +415,7 @@ class ConsoleMessagingTest {
         browser.click("Add");
         browser.awaitText("tbody tr", "^shop\\.");
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setHandshakeTimeout((int) PATIENCE.toMillis());
+        factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
         factory.setPort(node.amqpPort());
         factory.setUsername("shop");
         factory.setPassword(password);
@@ -429,7 +429,7 @@ class ConsoleMessagingTest {
 
         open("admin", "definitions");
         browser.awaitText("h2", "Load");
-        Path file = folder.resolve("definitions.json");
+        Path file = directory.resolve("definitions.json");
         Files.writeString(
                 file,
                 "{\"vhosts\":[{\"name\":\"/\"}],\"queues\":[{\"name\":\"loaded\",\"vhost\":\"/\",\"durable\":true,\"auto_delete\":false,\"arguments\":{}}]}");
@@ -447,7 +447,7 @@ class ConsoleMessagingTest {
         browser.awaitNoText("tbody th", "shop");
         browser.click("Sign out");
         signIn("operator");
-        assertThat(browser.complaints()).allMatch(line -> line.contains(" 401 "));
+        assertThat(browser.errors()).allMatch(line -> line.contains(" 401 "));
     }
 
     @Test
@@ -465,25 +465,25 @@ class ConsoleMessagingTest {
         browser.awaitText(".channels tbody tr", "the-tag");
         browser.script("document.querySelector('[aria-label=\"Close channel 2\"]').click()");
         browser.click("Close");
-        Conditions.await("the channel's end", PATIENCE, () -> !consuming.isOpen());
+        Conditions.await("the channel's end", TIMEOUT, () -> !consuming.isOpen());
         assertThat(channel.isOpen()).isTrue();
-        ShutdownSignalException why = consuming.getCloseReason();
-        assertThat(String.valueOf(why.getMessage())).contains("406", "through the console");
+        ShutdownSignalException reason = consuming.getCloseReason();
+        assertThat(String.valueOf(reason.getMessage())).contains("406", "through the console");
 
         browser.awaitNoText(".channels tbody tr", "the-tag");
         browser.click("Close connection\u2026");
         browser.click("Close");
-        Conditions.await("the connection's end", PATIENCE, () -> !client.isOpen());
+        Conditions.await("the connection's end", TIMEOUT, () -> !client.isOpen());
         browser.awaitText(".notice", "This connection is closed.");
         assertThat(org.assertj.core.api.Assertions.catchThrowable(channel::basicRecover))
                 .isInstanceOf(AlreadyClosedException.class)
                 .hasMessageContaining("320");
         // The page asked for a connection that was gone by then.
-        assertThat(browser.complaints()).allMatch(line -> line.contains(" 404 "));
+        assertThat(browser.errors()).allMatch(line -> line.contains(" 404 "));
     }
 
     @Test
-    void readersOfAStreamAreShownWithTheirPlace() throws Exception {
+    void streamConsumersAreShownWithTheirOffsets() throws Exception {
         queue("history", Map.of("x-queue-type", "stream"));
         publish("history", 12);
         Channel reading = client.createChannel();
@@ -523,7 +523,7 @@ class ConsoleMessagingTest {
     }
 
     @Test
-    void duplicatesThatAQueueDidNotTakeAreCounted() throws Exception {
+    void droppedDuplicatesAreCounted() throws Exception {
         queue("numbered", Map.of());
         for (int i = 0; i < 2; i++) {
             channel.basicPublish(
@@ -564,6 +564,6 @@ class ConsoleMessagingTest {
         browser.click("Sign out");
         signIn("operator");
         // The form's first look was refused, as it should.
-        assertThat(browser.complaints()).allMatch(line -> line.contains(" 401 "));
+        assertThat(browser.errors()).allMatch(line -> line.contains(" 401 "));
     }
 }

@@ -45,24 +45,24 @@ class ConsoleTest {
     private static final String INSTANCES_STATUS = ".detail .stacks .status";
 
     @SuppressWarnings("NullAway.Init")
-    private static Browser browser;
+    private static HeadlessBrowser browser;
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     @SuppressWarnings("NullAway.Init")
     private static NodeProcess node;
 
     @SuppressWarnings("NullAway.Init")
-    private EurekaCalls eureka;
+    private EurekaTestClient eureka;
 
     @BeforeAll
-    static void begin() {
-        browser = Browser.open();
-        node = NodeProcess.start(folder.resolve("node"));
+    static void setUp() {
+        browser = HeadlessBrowser.open();
+        node = NodeProcess.start(directory.resolve("node"));
     }
 
     @AfterAll
-    static void end() {
+    static void tearDown() {
         if (browser != null) {
             browser.close();
         }
@@ -73,23 +73,23 @@ class ConsoleTest {
 
     @BeforeEach
     void open() {
-        eureka = new EurekaCalls(node.eurekaUrl());
-        browser.go(node.httpUrl());
+        eureka = new EurekaTestClient(node.eurekaUrl());
+        browser.navigate(node.httpUrl());
         browser.awaitText("h1", "Overview");
-        browser.complaints();
+        browser.errors();
     }
 
     /// The next test finds an empty registry.
     @AfterEach
     void clear() throws Exception {
-        browser.go("about:blank");
+        browser.navigate("about:blank");
         eureka.cancelAll();
         team().cancelAll();
     }
 
     /// The registry of the namespace `team-a`.
-    private static EurekaCalls team() {
-        return new EurekaCalls(node.eurekaUrl().replace("/eureka/", "/ns/team-a/eureka/"));
+    private static EurekaTestClient team() {
+        return new EurekaTestClient(node.eurekaUrl().replace("/eureka/", "/ns/team-a/eureka/"));
     }
 
     @Test
@@ -119,11 +119,11 @@ class ConsoleTest {
         browser.awaitNoText(INSTANCES, "orders-1");
 
         assertThat(browser.script("return window.opened")).isEqualTo("once");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     @Test
-    void aRequestIsTriedOutOnTheRoutesPage() throws Exception {
+    void requestIsTestedOnTheRoutesPage() throws Exception {
         String routes = node.httpUrl() + "/api/v1/gateway/routes/";
         String route =
                 "{\"uri\":\"no://op\",\"predicates\":[\"Path=/orders/{id}\"%s],\"filters\":[\"%s\"]}";
@@ -138,7 +138,7 @@ class ConsoleTest {
             browser.awaitText(".outcome", "answers with 200 by itself");
             browser.awaitText(".outcome .step", "+ X-Id: 42");
             browser.awaitText(".outcome li", "does not fit Header=X-Beta");
-            assertThat(browser.complaints()).isEmpty();
+            assertThat(browser.errors()).isEmpty();
         } finally {
             TestHttp.call("DELETE", routes + "beta", "");
             TestHttp.call("DELETE", routes + "orders", "");
@@ -147,7 +147,7 @@ class ConsoleTest {
 
     /// Its service does not answer: somebody has it undone, and says that this was done by hand.
     @Test
-    void aTransactionThatIsHeldUpIsMended() throws Exception {
+    void stalledTransactionIsResolved() throws Exception {
         String nobody = "http://127.0.0.1:" + ReservedPorts.reserve();
         TransactionClient.to("http://127.0.0.1:" + node.dtmPort())
                 .saga("order-<b>4711</b>")
@@ -168,11 +168,11 @@ class ConsoleTest {
         browser.click("Skip");
         browser.awaitText(".details .status", "undone");
         browser.awaitText("tbody td", "put back by hand");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     @Test
-    void topicsShowWhatWaitsAndGroupsAreMoved() throws Exception {
+    void topicsShowLagAndGroupOffsetsAreReset() throws Exception {
         browser.click("Topics");
         browser.awaitText(".notice", "bootstrap.servers=127.0.0.1:" + node.kafkaPort());
         browser.click("New topic\u2026");
@@ -206,7 +206,7 @@ class ConsoleTest {
         browser.click("Delete\u2026");
         browser.click("Delete");
         browser.awaitText(".notice", "There is no topic.");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     private static void readOneOfThree(String group, TopicPartition from) throws Exception {
@@ -230,7 +230,7 @@ class ConsoleTest {
     }
 
     @Test
-    void theOverviewShowsLiveFigures() throws Exception {
+    void overviewShowsLiveMetrics() throws Exception {
         assertThat(eureka.register("ORDERS", "orders-1", LEASE_SECONDS)).isEqualTo(204);
         browser.awaitText(".tiles > div", "Instances\n1");
         Conditions.await(
@@ -263,7 +263,7 @@ class ConsoleTest {
         Conditions.await(
                 "another background", Duration.ofSeconds(60), () -> !background().equals(light));
         browser.choose(".theme select", "system");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     private static Object background() {
@@ -271,12 +271,12 @@ class ConsoleTest {
     }
 
     @Test
-    void thePageOfNodesSaysWhatMayBeLostAndWhoMayBeStopped() throws Exception {
+    void nodesPageShowsFaultToleranceAndWhichNodesMayBeStopped() throws Exception {
         browser.click("Nodes");
         browser.awaitText("[role=status]", "One node: what it has is lost with its machine.");
         browser.awaitText(".nodes .stop", "is the only node.");
         browser.awaitText(".groups th", "services 1");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     @Test
@@ -285,7 +285,7 @@ class ConsoleTest {
         String id = "<b onmouseover=harmed=1>bold</b>";
         String metadata = "<script>harmed=1</script>";
         String instance =
-                EurekaCalls.instance(app, id, LEASE_SECONDS, "")
+                EurekaTestClient.instance(app, id, LEASE_SECONDS, "")
                         .replace("\"zone\":\"a\"", "\"note\":\"" + metadata + "\"");
         String path = URLEncoder.encode(app, StandardCharsets.UTF_8).replace("+", "%20");
         assertThat(TestHttp.call("POST", node.eurekaUrl() + "apps/" + path, instance).status())
@@ -303,11 +303,11 @@ class ConsoleTest {
                 .isEqualTo(0L);
         assertThat(browser.script("return typeof harmed + typeof HARMED"))
                 .isEqualTo("undefinedundefined");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     @Test
-    void aMassLossIsOneLineAndLeavesNoClaimThatNobodyWasThere() throws Exception {
+    void massExpiryShowsOneBannerAndNoFalseEmptyState() throws Exception {
         browser.awaitText(".health", "All is well.");
         // Their port answers: they are silent, all before a lease ends, and not proven dead.
         try (ServerSocket alive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
@@ -316,11 +316,11 @@ class ConsoleTest {
                 assertThat(eureka.register(app, "lost-" + i, 6, alive.getLocalPort()))
                         .isEqualTo(204);
             }
-            letThemGo();
+            releaseProtectedInstances();
         }
     }
 
-    private void letThemGo() throws Exception {
+    private void releaseProtectedInstances() throws Exception {
         // The first may go before so many are missing that it looks like a loss.
         browser.awaitText(".health", " instances stopped beating together, of 2 services.");
         assertThat(browser.texts(".health .banner")).hasSize(1);
@@ -336,11 +336,11 @@ class ConsoleTest {
         browser.awaitText(".health", "All is well.");
         browser.awaitText("[aria-label=Lately] li", "LOST-A");
         assertThat(browser.texts("main")).noneMatch(shown -> shown.contains("yet"));
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     @Test
-    void anInstanceIsTakenOutOfServiceWeighedAndRemoved() throws Exception {
+    void instanceIsTakenOutOfServiceReweightedAndRemoved() throws Exception {
         assertThat(eureka.register("ORDERS", "orders-1", LEASE_SECONDS)).isEqualTo(204);
         browser.click("Registry");
         browser.click("ORDERS");
@@ -368,7 +368,7 @@ class ConsoleTest {
         browser.click("Remove");
         browser.awaitText(".notice", "This service has no instance.");
         // The page asked for a service that was gone by then.
-        assertThat(browser.complaints()).allMatch(line -> line.contains(" 404 "));
+        assertThat(browser.errors()).allMatch(line -> line.contains(" 404 "));
     }
 
     private static String seenByClients() throws Exception {
@@ -376,7 +376,7 @@ class ConsoleTest {
     }
 
     @Test
-    void howAListIsShownStandsInTheAddress() throws Exception {
+    void listViewStateIsKeptInTheUrl() throws Exception {
         for (String app : new String[] {"ORDERS", "PAYMENT", "PRODUCT"}) {
             assertThat(eureka.register(app, app + "-1", LEASE_SECONDS)).isEqualTo(204);
         }
@@ -392,16 +392,16 @@ class ConsoleTest {
                 () -> browser.texts(SERVICES).getFirst().equals("PRODUCT"));
         String address = (String) browser.script("return location.href");
 
-        browser.go("about:blank");
-        browser.go(address);
+        browser.navigate("about:blank");
+        browser.navigate(address);
         browser.awaitText(SERVICES, "PRODUCT");
         assertThat(browser.texts(SERVICES)).containsExactly("PRODUCT", "PAYMENT");
         browser.script("history.back()");
-        browser.go(node.httpUrl() + "/#/registry?sort=name&reverse=true");
+        browser.navigate(node.httpUrl() + "/#/registry?sort=name&reverse=true");
         await(
                 "the last name first",
                 () -> browser.texts(SERVICES).equals(List.of("PRODUCT", "PAYMENT", "ORDERS")));
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     private static void await(String what, Conditions.Condition holds) {
@@ -409,13 +409,13 @@ class ConsoleTest {
     }
 
     @Test
-    void aNamespaceIsChosenWhereThereIsAChoice() throws Exception {
+    void namespaceIsSelectableWhenThereAreSeveral() throws Exception {
         assertThat(eureka.register("ORDERS", "orders-1", LEASE_SECONDS)).isEqualTo(204);
         browser.click("Registry");
         browser.awaitText(SERVICES, "ORDERS");
         assertThat(browser.texts(".namespace")).isEmpty();
 
-        EurekaCalls team = team();
+        EurekaTestClient team = team();
         assertThat(team.register("PAYMENT", "payment-1", LEASE_SECONDS)).isEqualTo(204);
         browser.awaitText(".namespace option", "team-a");
         browser.awaitNoText(SERVICES, "PAYMENT");
@@ -433,7 +433,7 @@ class ConsoleTest {
 
         browser.choose(".namespace select", "default");
         browser.awaitText(SERVICES, "ORDERS");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     @Test
@@ -459,11 +459,11 @@ class ConsoleTest {
             browser.awaitText("[aria-label=Subscribers] small", "1 subscription");
         }
         browser.awaitNoText("h2", "Subscribers");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     @Test
-    void theKeyboardIsEnough() throws Exception {
+    void consoleIsUsableByKeyboardAlone() throws Exception {
         for (String app : new String[] {"ORDERS", "PAYMENT", "PRODUCT"}) {
             assertThat(eureka.register(app, app + "-1", LEASE_SECONDS)).isEqualTo(204);
         }
@@ -488,7 +488,7 @@ class ConsoleTest {
         browser.type("/");
         browser.press(Keys.ESCAPE);
         browser.awaitText(SERVICES, "ORDERS");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.errors()).isEmpty();
     }
 
     private static Object focused() {
@@ -496,18 +496,18 @@ class ConsoleTest {
     }
 
     @Test
-    void withUsersOneSignsInAndStaysSoUntilOneSignsOut() throws Exception {
-        try (NodeProcess closed = NodeProcess.start(folder.resolve("closed"))) {
-            browser.go(closed.httpUrl());
+    void sessionLastsFromSignInToSignOut() throws Exception {
+        try (NodeProcess closed = NodeProcess.start(directory.resolve("closed"))) {
+            browser.navigate(closed.httpUrl());
             browser.awaitText("h1", "Overview");
             signsInAndOut(closed.httpUrl());
-            browser.go("about:blank");
+            browser.navigate("about:blank");
         }
     }
 
     @Test
     void usersOfMessagingSignInForMessagingOnly() throws Exception {
-        try (NodeProcess open = NodeProcess.start(folder.resolve("open"))) {
+        try (NodeProcess open = NodeProcess.start(directory.resolve("open"))) {
             var made =
                     TestHttp.call(
                             "PUT",
@@ -517,7 +517,7 @@ class ConsoleTest {
                             "Authorization",
                             "Basic Z3Vlc3Q6Z3Vlc3Q=");
             assertThat(made.status()).as(made.body()).isEqualTo(201);
-            browser.go(open.httpUrl());
+            browser.navigate(open.httpUrl());
             browser.awaitText("h1", "Overview");
             browser.awaitText(
                     "main p", "Open to everybody on this machine: eureka, grpc, http, zookeeper");
@@ -529,7 +529,7 @@ class ConsoleTest {
             browser.click("Sign in");
             browser.awaitText("h1", "Queues");
             browser.awaitText("header .who", "boss");
-            browser.go("about:blank");
+            browser.navigate("about:blank");
         }
     }
 
@@ -551,7 +551,7 @@ class ConsoleTest {
         browser.awaitText("header .who", "root");
         assertThat(browser.script("return document.cookie")).isEqualTo("");
 
-        browser.go(url + "/?again");
+        browser.navigate(url + "/?again");
         browser.awaitText("header .who", "root");
         browser.click("Registry");
         String instance = url + "/api/v1/registry/instances/orders/orders-1";
@@ -563,14 +563,14 @@ class ConsoleTest {
 
         browser.click("Sign out");
         browser.awaitText("h1", "Sign in");
-        browser.go(url);
+        browser.navigate(url);
         browser.awaitText("h1", "Sign in");
         assertThat(browser.texts("header .who")).isEmpty();
-        assertThat(browser.complaints()).allMatch(line -> line.contains(" 401 "));
+        assertThat(browser.errors()).allMatch(line -> line.contains(" 401 "));
     }
 
     @Test
-    void aNodeThatIsGoneIsToldAndFoundAgain() throws Exception {
+    void lostConnectionIsReportedAndRestored() throws Exception {
         assertThat(eureka.register("ORDERS", "orders-1", LEASE_SECONDS)).isEqualTo(204);
         browser.click("Registry");
         browser.awaitText(SERVICES, "ORDERS");

@@ -26,7 +26,7 @@ import java.util.Set;
 
 /// Many instances die at once on a real node, which asks their ports. All of it is on loopback.
 class DeadInstancesTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /// Longer than it takes to register all of them, with any pause: they are to fall silent together.
     private static final int LEASE_SECONDS = 8;
@@ -34,22 +34,22 @@ class DeadInstancesTest {
     /// Longer than any pause of the test.
     private static final int MACHINE_LEASE_SECONDS = 8;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// Nothing else ends the hold of protection before five minutes.
     @Test
-    void instancesWhosePortsRefuseLeaveAndAStockClientSeesIt() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
-                Socket refusing = refusing();
+    void instancesWithClosedPortsAreEvictedAndAStockClientSeesIt() throws Exception {
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
+                Socket refusing = closedPortSocket();
                 DemoServiceProcess alive =
                         DemoServiceProcess.launch(
                                 JavaProcess.sameJava(),
-                                Examples.demoService(),
-                                folder,
+                                ExamplePaths.demoService(),
+                                directory,
                                 "inventory",
                                 node.eurekaUrl())) {
             alive.awaitStarted();
-            EurekaCalls calls = new EurekaCalls(node.eurekaUrl());
+            EurekaTestClient calls = new EurekaTestClient(node.eurekaUrl());
             for (int i = 0; i < 9; i++) {
                 int port = refusing.getLocalPort();
                 assertThat(calls.register("INVENTORY", "dead" + i, LEASE_SECONDS, port))
@@ -57,7 +57,7 @@ class DeadInstancesTest {
             }
             Conditions.await(
                     "the client to see the living one only",
-                    SOON,
+                    TIMEOUT,
                     () ->
                             calls.status("INVENTORY", "dead0") == 404
                                     && alive.visibleInstances().equals(Set.of(alive.id())));
@@ -70,8 +70,8 @@ class DeadInstancesTest {
 
     /// Three addresses of loopback are three hosts. No port is asked, so only the rule on machines can end this before five minutes.
     @Test
-    void aMachineThatFallsSilentTakesItsInstancesAlong() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder, "registry.probe.enabled=false");
+    void instancesOfAnUnreachableMachineAreEvicted() throws Exception {
+        try (NodeProcess node = NodeProcess.start(directory, "registry.probe.enabled=false");
                 HttpClient vanishing = from("127.0.0.2");
                 HttpClient second = from("127.0.0.3");
                 HttpClient third = from("127.0.0.4")) {
@@ -81,10 +81,10 @@ class DeadInstancesTest {
                 assertThat(register(node, second, app, "second")).isEqualTo(204);
                 assertThat(register(node, third, app, "third")).isEqualTo(204);
             }
-            EurekaCalls calls = new EurekaCalls(node.eurekaUrl());
+            EurekaTestClient calls = new EurekaTestClient(node.eurekaUrl());
             Conditions.await(
                     "the instances of the silent machine to be gone",
-                    SOON,
+                    TIMEOUT,
                     () -> {
                         for (int i = 0; i < 12; i++) {
                             renew(node, second, "APP" + i, "second");
@@ -110,7 +110,7 @@ class DeadInstancesTest {
                         .header("Content-Type", "application/json")
                         .POST(
                                 BodyPublishers.ofString(
-                                        EurekaCalls.instance(app, id, MACHINE_LEASE_SECONDS, "")))
+                                        EurekaTestClient.instance(app, id, MACHINE_LEASE_SECONDS, "")))
                         .build();
         return client.send(request, BodyHandlers.discarding()).statusCode();
     }
@@ -125,7 +125,7 @@ class DeadInstancesTest {
     }
 
     /// On a port of loopback that is held and refuses: nobody else can get it meanwhile.
-    private static Socket refusing() throws IOException {
+    private static Socket closedPortSocket() throws IOException {
         Socket held = new Socket();
         held.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         return held;

@@ -18,7 +18,7 @@ import java.util.List;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class DemoTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void everyCheckHoldsWhenOneOfThreeNodesIsKilled() {
@@ -28,7 +28,7 @@ class DemoTest {
                                 "demo",
                                 JavaProcess.sameJava(),
                                 List.of("-Xmx64m", "-XX:TieredStopAtLevel=1"),
-                                Examples.demo().resolve("classes")
+                                ExamplePaths.demo().resolve("classes")
                                         + File.pathSeparator
                                         + JavaProcess.sameClasspath(),
                                 "io.mainstay.demo.Demo",
@@ -40,8 +40,8 @@ class DemoTest {
                                         "--server-classpath",
                                         JavaProcess.sameClasspath(),
                                         "--service-dir",
-                                        Examples.demoService().toString()),
-                                folder.resolve("demo.log")))) {
+                                        ExamplePaths.demoService().toString()),
+                                directory.resolve("demo.log")))) {
             Conditions.await("the end of the demo", Duration.ofMinutes(20), () -> !demo.isAlive());
             assertThat(demo.exitCode()).as(demo.log()).isZero();
             assertThat(demo.log()).contains("Every check held.");

@@ -18,16 +18,16 @@ import java.util.List;
 class DifferentialTest {
     private static final int CALLS = 400;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void applicationsGetTheAnswersOfASpringEurekaServer() throws Exception {
+    void applicationsGetTheSameResponsesAsFromSpringEureka() throws Exception {
         assertThat(String.join("\n", differences(false))).isEmpty();
     }
 
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
-    void peersAndOperatorsGetTheAnswersOfASpringEurekaServer() throws Exception {
+    void peersAndOperatorsGetTheSameResponsesAsFromSpringEureka() throws Exception {
         assertThat(String.join("\n", differences(true))).isEmpty();
     }
 
@@ -37,25 +37,25 @@ class DifferentialTest {
         try (EurekaServerProcess theirs =
                         EurekaServerProcess.start(
                                 JavaProcess.sameJava(),
-                                Examples.eurekaPeer(),
-                                folder.resolve("eureka.log"),
+                                ExamplePaths.eurekaPeer(),
+                                directory.resolve("eureka.log"),
                                 // Its cache would answer with what was true half a minute ago.
                                 "eureka.server.use-read-only-response-cache=false",
                                 "eureka.server.enable-self-preservation=false");
-                NodeProcess ours = NodeProcess.start(folder.resolve("node"))) {
+                NodeProcess ours = NodeProcess.start(directory.resolve("node"))) {
             int number = 0;
-            for (ScriptedCall call : CallScript.of(seed, CALLS, overrides)) {
+            for (ScriptedCall call : EurekaScriptGenerator.of(seed, CALLS, overrides)) {
                 number++;
-                NormalAnswer expected = NormalAnswer.of(call.send(theirs.eurekaUrl()));
-                NormalAnswer actual = NormalAnswer.of(call.send(ours.eurekaUrl()));
+                NormalizedResponse expected = NormalizedResponse.of(call.send(theirs.eurekaUrl()));
+                NormalizedResponse actual = NormalizedResponse.of(call.send(ours.eurekaUrl()));
                 if (!expected.equals(actual)) {
                     differences.add(
                             "call %d %s%n  only theirs: %s%n  only ours:   %s"
                                     .formatted(
                                             number,
                                             call,
-                                            expected.butNot(actual),
-                                            actual.butNot(expected)));
+                                            expected.minus(actual),
+                                            actual.minus(expected)));
                 }
             }
         }

@@ -12,19 +12,19 @@ import java.nio.file.Path;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class DubboTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private SpringProgram launch(NodeProcess node, String name, String... arguments) {
         String[] all = new String[arguments.length + 1];
         all[0] = "127.0.0.1:" + node.zooKeeperPort();
         System.arraycopy(arguments, 0, all, 1, arguments.length);
         return SpringProgram.launch(
-                name, Examples.dubbo(), "io.mainstay.example.dubbo.Providers", folder, all);
+                name, ExamplePaths.dubbo(), "io.mainstay.example.dubbo.Providers", directory, all);
     }
 
     @Test
-    void whoFollowsHearsOfEachProvider() {
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
+    void subscriberIsNotifiedOfEachProvider() {
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 SpringProgram one = launch(node, "one", "provide", "one");
                 SpringProgram two = launch(node, "two", "provide", "two");
                 SpringProgram follower = launch(node, "follower", "follow")) {
@@ -43,7 +43,7 @@ class DubboTest {
         follower.await(
                 "providers " + names,
                 () ->
-                        !follower.said("providers").isEmpty()
-                                && follower.said("providers").getLast().equals(names));
+                        !follower.linesAfter("providers").isEmpty()
+                                && follower.linesAfter("providers").getLast().equals(names));
     }
 }

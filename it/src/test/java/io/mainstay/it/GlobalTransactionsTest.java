@@ -3,7 +3,7 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.it.transactions.Branches;
+import io.mainstay.it.transactions.FakeBranchService;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
@@ -30,27 +30,27 @@ import java.util.Map;
 @Timeout(900)
 class GlobalTransactionsTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     private static NodeProcess node;
-    private static Branches shop;
+    private static FakeBranchService shop;
     private static TransactionClient client;
 
     @BeforeAll
     static void start() throws Exception {
-        shop = new Branches();
+        shop = new FakeBranchService();
         node =
                 NodeProcess.start(
-                        folder.resolve("node"),
+                        directory.resolve("node"),
                         "transactions.retry-ms=300",
                         "transactions.retry-max-ms=600000");
         client = TransactionClient.to("http://127.0.0.1:" + node.dtmPort());
     }
 
     @AfterAll
-    static void end() {
+    static void tearDown() {
         if (node != null) {
             node.close();
         }
@@ -62,30 +62,30 @@ class GlobalTransactionsTest {
                 "POST", "http://127.0.0.1:%d/api/dtmsvr/%s".formatted(node.dtmPort(), call), json);
     }
 
-    private static String shown(String gid) throws Exception {
+    private static String transactionJson(String gid) throws Exception {
         return TestHttp.get(node.httpUrl() + "/api/v1/transactions/" + gid).body();
     }
 
     private static void awaitStatus(String gid, String status) {
         Conditions.await(
                 gid + " " + status,
-                SOON,
-                () -> shown(gid).contains("\"status\":\"" + status + "\""));
+                TIMEOUT,
+                () -> transactionJson(gid).contains("\"status\":\"" + status + "\""));
     }
 
     @Test
-    void aSagaSucceedsOrIsUndone() throws Exception {
+    void sagaSucceedsOrIsCompensated() throws Exception {
         String done =
                 client.saga()
                         .step(shop.url("/take"), shop.url("/put-back"), "{\"item\":\"Äpfel\"}")
                         .step(shop.url("/charge?card=7"), shop.url("/refund"), "{}")
                         .submitAndWait();
         assertThat(shop.paths(done)).containsExactly("/take", "/charge");
-        assertThat(shop.of(done).getFirst().body()).isEqualTo("{\"item\":\"Äpfel\"}");
-        assertThat(shop.of(done).getLast().query())
+        assertThat(shop.callsOf(done).getFirst().body()).isEqualTo("{\"item\":\"Äpfel\"}");
+        assertThat(shop.callsOf(done).getLast().query())
                 .isEqualTo("card=7&gid=" + done + "&trans_type=saga&branch_id=02&op=action");
 
-        shop.answer("/sold-out", 409);
+        shop.respond("/sold-out", 409);
         assertThatThrownBy(
                         () ->
                                 client.saga("undone")
@@ -111,12 +111,12 @@ class GlobalTransactionsTest {
                                 .formatted(shop.url("/confirm"))));
         post("submit", tcc.formatted(headers.formatted("late")));
         awaitStatus("late-headers", "succeeded");
-        assertThat(shop.of("late-headers")).extracting(Branches.Call::header).containsOnly("late");
+        assertThat(shop.callsOf("late-headers")).extracting(FakeBranchService.Call::header).containsOnly("late");
     }
 
     @Test
     void retryCountShortensTheRetryLimit() throws Exception {
-        shop.answer("/broken", 500);
+        shop.respond("/broken", 500);
         String saga =
                 "{\"gid\":\"counted\",\"trans_type\":\"saga\",\"retry_limit\":3,\"retry_count\":%d,\"steps\":[{\"action\":\"%s\"}]}";
         assertThat(post("submit", saga.formatted(3, shop.url("/broken"))).body())
@@ -128,13 +128,13 @@ class GlobalTransactionsTest {
 
     @Test
     void resetCronTimeRetriesOnlyWhatIsDueAfterItsTimeout() throws Exception {
-        shop.answer("/outage", 500);
+        shop.respond("/outage", 500);
         post(
                 "submit",
                 "{\"gid\":\"outage\",\"trans_type\":\"saga\",\"retry_interval\":86400,\"steps\":[{\"action\":\"%s\"}]}"
                         .formatted(shop.url("/outage")));
-        Conditions.await("the first call fails", SOON, () -> shown("outage").contains("said 500"));
-        shop.answer("/outage", 200);
+        Conditions.await("the first call fails", TIMEOUT, () -> transactionJson("outage").contains("said 500"));
+        shop.respond("/outage", 200);
         String reset =
                 "http://127.0.0.1:%d/api/dtmsvr/resetCronTime?timeout=".formatted(node.dtmPort());
         assertThat(TestHttp.get(reset + 1_000_000).body()).contains("\"succeed_count\":0");
@@ -143,8 +143,8 @@ class GlobalTransactionsTest {
     }
 
     @Test
-    void aFailureAtTheEndOfALargeResponseUndoesTheSaga() {
-        shop.answer("/verbose", " ".repeat(200_000) + "FAILURE");
+    void failureAtTheEndOfALargeResponseRollsBackTheSaga() {
+        shop.respond("/verbose", " ".repeat(200_000) + "FAILURE");
         assertThatThrownBy(
                         () ->
                                 client.saga("verbose")
@@ -175,7 +175,7 @@ class GlobalTransactionsTest {
     }
 
     @Test
-    void aMessageFollowsWhatWasCommitted() throws Exception {
+    void messageIsSentOnlyIfTheLocalTransactionCommitted() throws Exception {
         JdbcDataSource database = new JdbcDataSource();
         database.setURL("jdbc:h2:mem:orders;DB_CLOSE_DELAY=-1");
         Barrier.createTable(database);
@@ -191,7 +191,7 @@ class GlobalTransactionsTest {
                 """
                 {"gid":"%s","trans_type":"msg","query_prepared":"%s","timeout_to_fail":1,"steps":[{"action":"%s"}],"payloads":["{}"]}\
                 """;
-        shop.answer("/no", 409);
+        shop.respond("/no", 409);
         assertThat(
                         post("prepare", half.formatted("half", shop.url("/yes"), shop.url("/tell")))
                                 .status())
@@ -257,28 +257,28 @@ class GlobalTransactionsTest {
     }
 
     @Test
-    void anOperatorSeesAndMends() throws Exception {
-        Program program = new Program(folder);
+    void operatorInspectsAndResolvesAStalledTransaction() throws Exception {
+        CliRunner program = new CliRunner(directory);
         Map<String, String> env = Map.of("MAINSTAY_SERVER", node.httpUrl());
-        shop.answer("/broken", 500);
+        shop.respond("/broken", 500);
         client.saga("stuck")
                 .step(shop.url("/take"), shop.url("/put-back"), "{}")
                 .step(shop.url("/broken"), shop.url("/undo"), "{}")
                 .step(shop.url("/tell"), "", "{}")
                 .submit();
-        Conditions.await("a problem", SOON, () -> shown("stuck").contains("answered 500"));
+        Conditions.await("a problem", TIMEOUT, () -> transactionJson("stuck").contains("answered 500"));
 
         // Neither says so while the next try is under way.
         Conditions.await(
                 "it in the list",
-                SOON,
+                TIMEOUT,
                 () ->
                         program.run(env, "transaction", "list", "--held-up")
                                 .out()
                                 .matches("(?s).*stuck +saga .*answered 500: said 500.*"));
         Conditions.await(
                 "its pause",
-                SOON,
+                TIMEOUT,
                 () ->
                         program.run(env, "transaction", "show", "stuck")
                                 .out()
@@ -287,7 +287,7 @@ class GlobalTransactionsTest {
         // Refused while the next try is under way.
         Conditions.await(
                 "the branch to be skipped",
-                SOON,
+                TIMEOUT,
                 () ->
                         program.run(
                                                 env,
@@ -300,7 +300,7 @@ class GlobalTransactionsTest {
                                         .exitCode()
                                 == 0);
         awaitStatus("stuck", "succeeded");
-        assertThat(shown("stuck")).contains("\"what\":\"skip 02\"", "by hand");
+        assertThat(transactionJson("stuck")).contains("\"what\":\"skip 02\"", "by hand");
         assertThat(shop.paths("stuck")).last().isEqualTo("/tell");
         assertThat(program.run(env, "transaction", "compensate", "stuck", "--reason", "x").err())
                 .contains("the transaction stuck has ended");
@@ -312,11 +312,11 @@ class GlobalTransactionsTest {
         String itself = node.httpUrl() + "/api/v1/overview";
         client.saga("itself").step(itself, "", "{}").submit();
         Conditions.await(
-                "a refusal", SOON, () -> shown("itself").contains("is a port of this node"));
+                "a refusal", TIMEOUT, () -> transactionJson("itself").contains("is a port of this node"));
     }
 
     @Test
-    void badInputGetsASentence() throws Exception {
+    void badInputGetsAnErrorMessage() throws Exception {
         String saga = "{\"gid\":\"x\",\"trans_type\":\"saga\",\"steps\":[{\"action\":\"%s\"}]%s}";
         Map<String, List<String>> bad =
                 Map.of(
@@ -339,19 +339,19 @@ class GlobalTransactionsTest {
                         "{\"gid\":\"x\",\"trans_type\":\"msg\"}",
                         List.of("prepare", "query_prepared is missing"));
         for (var each : bad.entrySet()) {
-            TestHttp.Response answer = post(each.getValue().getFirst(), each.getKey());
-            assertThat(answer.body()).as(each.getKey()).contains(each.getValue().getLast());
-            assertThat(answer.status()).as(each.getKey()).isEqualTo(400);
+            TestHttp.Response response = post(each.getValue().getFirst(), each.getKey());
+            assertThat(response.body()).as(each.getKey()).contains(each.getValue().getLast());
+            assertThat(response.status()).as(each.getKey()).isEqualTo(400);
         }
         assertThat(post("submit", "{\"gid\":\"x\",\"trans_type\":\"tcc\"}").status())
                 .isEqualTo(409);
         assertThat(post("nothing", "{}").status()).isEqualTo(404);
-        assertThat(shown("x")).contains("there is no transaction x");
+        assertThat(transactionJson("x")).contains("there is no transaction x");
     }
 
     /// What is no frame of Seata's protocol ends its own connection.
     @Test
-    void strangersAtSeatasPortAreTurnedAway() throws Exception {
+    void invalidFramesOnTheSeataPortCloseTheConnection() throws Exception {
         byte[] halfFrame = {
             (byte) 0xda, (byte) 0xda, 1, 0, 0, 0, 17, 0, 99, 0, 1, 0, 0, 0, 0, 1, 0
         };

@@ -23,9 +23,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// Jobs call services at their times, also those that came while no node was there.
 class JobsTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void aJobIsCalledOnceThoughTheNodeWasKilledBefore() throws Exception {
@@ -43,7 +43,7 @@ class JobsTest {
                     exchange.close();
                 });
         service.start();
-        try (NodeProcess node = NodeProcess.start(folder)) {
+        try (NodeProcess node = NodeProcess.start(directory)) {
             String target = "http://127.0.0.1:" + service.getAddress().getPort() + "/open";
             String wish =
                     "{\"schedule\":\"%s\",\"target\":\"%s\",\"payload\":\"{\\\"shop\\\":7}\"}";
@@ -52,7 +52,7 @@ class JobsTest {
             assertThat(TestHttp.call("PUT", jobs + "opening", wish.formatted(time, target)).status())
                     .isEqualTo(200);
             assertThat(TestHttp.call("PUT", jobs + "yearly", wish.formatted("0 0 1 1 *", target)))
-                    .extracting(answer -> answer.status())
+                    .extracting(response -> response.status())
                     .isEqualTo(200);
             assertThat(TestHttp.call("PUT", jobs + "bad", wish.formatted("soon", target)).body())
                     .contains("'soon'");
@@ -60,10 +60,10 @@ class JobsTest {
             node.kill();
             node.restart();
 
-            Conditions.await("the call of the job", SOON, () -> !heard.isEmpty());
+            Conditions.await("the call of the job", TIMEOUT, () -> !heard.isEmpty());
             Conditions.await(
                     "that it is over",
-                    SOON,
+                    TIMEOUT,
                     () -> TestHttp.get(node.httpUrl() + "/api/v1/jobs").body().contains("job-opening"));
             assertThat(heard).containsExactly("{\"shop\":7}");
             assertThat(TestHttp.call("DELETE", node.httpUrl() + "/api/v1/jobs/yearly", "").status())

@@ -17,33 +17,33 @@ import java.util.concurrent.TimeUnit;
 
 /// npm's `eureka-js-client`, as published, against a node.
 class JsClientTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void itRegistersBeatsFetchesAndSaysGoodBye() throws Exception {
-        NodeJs js = NodeJs.install(Examples.jsClient(), folder);
-        Path log = folder.resolve("client.log");
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
+    void clientRegistersSendsHeartbeatsFetchesAndDeregisters() throws Exception {
+        NodeJsProgram js = NodeJsProgram.install(ExamplePaths.jsClient(), directory);
+        Path log = directory.resolve("client.log");
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 RecordingProxy proxy = new RecordingProxy()) {
             proxy.target(node.eurekaUrl());
-            EurekaCalls calls = new EurekaCalls(node.eurekaUrl());
+            EurekaTestClient calls = new EurekaTestClient(node.eurekaUrl());
             assertThat(calls.register("SHOP", "shop-1", 600)).isEqualTo(204);
             String port = Integer.toString(URI.create(proxy.eurekaUrl()).getPort());
             Process client = js.run(log, "client.js", "127.0.0.1", port);
             try {
-                awaitSaid(log, "started");
-                awaitSaid(log, "sees [shop-1]");
+                awaitLogLine(log, "started");
+                awaitLogLine(log, "sees [shop-1]");
                 // For this client an instance is its host and its port.
                 String second =
-                        EurekaCalls.instance("SHOP", "shop-2", 600, "").replace("8080", "8081");
+                        EurekaTestClient.instance("SHOP", "shop-2", 600, "").replace("8080", "8081");
                 assertThat(TestHttp.call("POST", calls.url() + "apps/SHOP", second).status())
                         .isEqualTo(204);
-                awaitSaid(log, "sees [shop-1 shop-2]");
+                awaitLogLine(log, "sees [shop-1 shop-2]");
                 // Its lease of eight seconds lives by its beats.
                 Conditions.await(
-                        "twenty beats", SOON, () -> proxy.count("apps/js-shop/js-1", "PUT") >= 20);
+                        "twenty beats", TIMEOUT, () -> proxy.count("apps/js-shop/js-1", "PUT") >= 20);
                 assertThat(calls.status("JS-SHOP", "js-1")).isEqualTo(200);
                 assertThat(proxy.count("apps/js-shop", "POST")).as("registered once").isOne();
                 client.destroy();
@@ -55,8 +55,8 @@ class JsClientTest {
         }
     }
 
-    private static void awaitSaid(Path log, String line) {
+    private static void awaitLogLine(Path log, String line) {
         Conditions.await(
-                "the client to say: " + line, SOON, () -> Files.readString(log).contains(line));
+                "the client to say: " + line, TIMEOUT, () -> Files.readString(log).contains(line));
     }
 }

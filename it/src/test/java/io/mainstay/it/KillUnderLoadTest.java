@@ -27,15 +27,15 @@ class KillUnderLoadTest {
     /// Longer than the test, so that only a lost registration can be missing.
     private static final int LEASE_SECONDS = 3_600;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void everyAcknowledgedRegistrationIsFoundAfterSigkill() throws Exception {
         long seed = Long.getLong("mainstay.seed", System.nanoTime());
         Random random = new Random(seed);
         Set<String> acknowledged = new ConcurrentSkipListSet<>();
-        try (NodeProcess node = NodeProcess.start(folder)) {
-            EurekaCalls calls = new EurekaCalls(node.eurekaUrl());
+        try (NodeProcess node = NodeProcess.start(directory)) {
+            EurekaTestClient calls = new EurekaTestClient(node.eurekaUrl());
             for (int round = 0; round < ROUNDS; round++) {
                 int enough = acknowledged.size() + 1 + random.nextInt(MAX_ACKNOWLEDGED_PER_ROUND);
                 List<Thread> clients = register(calls, round, acknowledged);
@@ -62,20 +62,20 @@ class KillUnderLoadTest {
     }
 
     /// Clients that register until the node is gone.
-    private static List<Thread> register(EurekaCalls calls, int round, Set<String> acknowledged) {
+    private static List<Thread> register(EurekaTestClient calls, int round, Set<String> acknowledged) {
         List<Thread> clients = new ArrayList<>();
         for (int client = 0; client < CLIENTS; client++) {
             String prefix = "r" + round + "-c" + client + "-";
             String app = "APP" + client;
             clients.add(
                     Thread.ofPlatform()
-                            .start(() -> registerUntilGone(calls, app, prefix, acknowledged)));
+                            .start(() -> registerUntilKilled(calls, app, prefix, acknowledged)));
         }
         return clients;
     }
 
-    private static void registerUntilGone(
-            EurekaCalls calls, String app, String prefix, Set<String> acknowledged) {
+    private static void registerUntilKilled(
+            EurekaTestClient calls, String app, String prefix, Set<String> acknowledged) {
         try {
             for (int i = 0; ; i++) {
                 if (calls.register(app, prefix + i, LEASE_SECONDS) == 204) {

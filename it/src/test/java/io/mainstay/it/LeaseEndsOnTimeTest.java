@@ -20,15 +20,15 @@ class LeaseEndsOnTimeTest {
     private static final Duration SANITY = Duration.ofSeconds(60);
     private static final int SILENT = Boolean.getBoolean("mainstay.long") ? 3 : 1;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void aSilentInstanceGoesAndNoneThatBeatsDoes() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder)) {
-            EurekaCalls calls = new EurekaCalls(node.eurekaUrl());
-            List<Steady> steady = new ArrayList<>();
+    void onlyInstancesWithoutHeartbeatsExpire() throws Exception {
+        try (NodeProcess node = NodeProcess.start(directory)) {
+            EurekaTestClient calls = new EurekaTestClient(node.eurekaUrl());
+            List<RenewingInstance> steady = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
-                steady.add(new Steady(calls, "steady" + i));
+                steady.add(new RenewingInstance(calls, "steady" + i));
             }
             List<Long> endedAfterMs = new ArrayList<>();
             for (int i = 0; i < SILENT; i++) {
@@ -39,8 +39,8 @@ class LeaseEndsOnTimeTest {
                         id + " to be gone",
                         SANITY,
                         () -> {
-                            for (Steady each : steady) {
-                                each.beat();
+                            for (RenewingInstance each : steady) {
+                                each.sendHeartbeat();
                             }
                             return calls.status("SILENT", id) == 404;
                         });
@@ -54,30 +54,30 @@ class LeaseEndsOnTimeTest {
     }
 
     /// An instance that beats in time, but where this machine stands still.
-    private static final class Steady {
-        private final EurekaCalls calls;
+    private static final class RenewingInstance {
+        private final EurekaTestClient calls;
         private final String id;
-        private long beatNanos;
+        private long heartbeatNanos;
 
-        Steady(EurekaCalls calls, String id) throws Exception {
+        RenewingInstance(EurekaTestClient calls, String id) throws Exception {
             this.calls = calls;
             this.id = id;
             register();
         }
 
         private void register() throws Exception {
-            beatNanos = System.nanoTime();
+            heartbeatNanos = System.nanoTime();
             assertThat(calls.register("STEADY", id, LEASE_SECONDS)).isEqualTo(204);
         }
 
-        void beat() throws Exception {
+        void sendHeartbeat() throws Exception {
             long now = System.nanoTime();
-            int answer = calls.renew("STEADY", id);
-            if (System.nanoTime() - beatNanos < Duration.ofSeconds(LEASE_SECONDS).toNanos()) {
-                assertThat(answer).isEqualTo(200);
+            int response = calls.renew("STEADY", id);
+            if (System.nanoTime() - heartbeatNanos < Duration.ofSeconds(LEASE_SECONDS).toNanos()) {
+                assertThat(response).isEqualTo(200);
             }
-            beatNanos = now;
-            if (answer != 200) {
+            heartbeatNanos = now;
+            if (response != 200) {
                 register();
             }
         }

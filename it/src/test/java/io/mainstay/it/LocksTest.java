@@ -39,18 +39,18 @@ import java.util.regex.Pattern;
 /// Locks and znodes over the admin API and by commands, against a real node.
 class LocksTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
 
     @BeforeAll
-    static void begin() {
-        node = NodeProcess.start(folder.resolve("node"));
+    static void setUp() {
+        node = NodeProcess.start(directory.resolve("node"));
     }
 
     @AfterAll
-    static void end() {
+    static void tearDown() {
         node.close();
     }
 
@@ -69,7 +69,7 @@ class LocksTest {
     }
 
     @Test
-    void idsOfGeneratorsAndOfTheNodeNeverMeet() throws Exception {
+    void generatorIdsAndNodeIdsNeverCollide() throws Exception {
         List<URI> nodes = List.of(URI.create(node.httpUrl()));
         IdGenerator one = IdGenerator.of(nodes, Credentials.NONE);
         IdGenerator other = IdGenerator.of(nodes, Credentials.NONE);
@@ -99,7 +99,7 @@ class LocksTest {
     }
 
     @Test
-    void whoWaitsGetsTheLockWithAHigherToken() throws Exception {
+    void waiterGetsTheLockWithAHigherFencingToken() throws Exception {
         String ann = session();
         String ben = session();
         long first =
@@ -123,7 +123,7 @@ class LocksTest {
                         });
         Conditions.await(
                 "the second in line",
-                PATIENCE,
+                TIMEOUT,
                 () -> !call("GET", "locks", "").body().contains("\"waiting\":[]"));
         assertThat(call("DELETE", "sessions/" + ann, "").status()).isEqualTo(200);
         assertThat(Long.parseLong(field(waiting.get(), "token"))).isGreaterThan(first);
@@ -144,8 +144,8 @@ class LocksTest {
     @Test
     void aProgramRunsWhileItsLockIsHeld() throws Exception {
         Map<String, String> environment =
-                Map.of("MAINSTAY_SERVER", node.httpUrl(), "XDG_CONFIG_HOME", folder.toString());
-        Program program = new Program(folder);
+                Map.of("MAINSTAY_SERVER", node.httpUrl(), "XDG_CONFIG_HOME", directory.toString());
+        CliRunner program = new CliRunner(directory);
         var ended =
                 program.run(
                         environment,
@@ -182,7 +182,7 @@ class LocksTest {
     }
 
     @Test
-    void theJavaLibraryExcludesWithGrowingTokens() throws Exception {
+    void javaLibraryGivesMutualExclusionWithIncreasingTokens() throws Exception {
         int each = 25;
         List<Long> tokens = new ArrayList<>();
         URI admin = URI.create(node.httpUrl());
@@ -224,7 +224,7 @@ class LocksTest {
 
     /// Many ask at once and one makes the text; what was removed meanwhile is not kept.
     @Test
-    void aCachedTextIsMadeOnce() throws Exception {
+    void cacheEntryIsLoadedOnce() throws Exception {
         try (LockClient one = LockClient.of(URI.create(node.httpUrl()), Credentials.NONE);
                 LockClient two = LockClient.of(URI.create(node.httpUrl()), Credentials.NONE)) {
             SharedCache here = one.cache("products", Duration.ofMinutes(10));
@@ -236,10 +236,10 @@ class LocksTest {
                         assertThat(asking.await(60, TimeUnit.SECONDS)).isTrue();
                         return "a \"lamp\" for 49 \u20ac, #" + made.incrementAndGet();
                     };
-            List<CompletableFuture<String>> answers = new ArrayList<>();
+            List<CompletableFuture<String>> responses = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
                 SharedCache cache = i % 2 == 0 ? here : there;
-                answers.add(
+                responses.add(
                         CompletableFuture.supplyAsync(
                                 () -> {
                                     asking.countDown();
@@ -251,8 +251,8 @@ class LocksTest {
                                 },
                                 task -> Thread.ofVirtual().start(task)));
             }
-            for (CompletableFuture<String> answer : answers) {
-                assertThat(answer.get(60, TimeUnit.SECONDS))
+            for (CompletableFuture<String> response : responses) {
+                assertThat(response.get(60, TimeUnit.SECONDS))
                         .isEqualTo("a \"lamp\" for 49 \u20ac, #1");
             }
             there.remove("a/47.11");

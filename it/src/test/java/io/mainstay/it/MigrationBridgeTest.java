@@ -23,20 +23,20 @@ import java.util.Set;
 /// A node beside a real Spring Eureka server, as during a move: what is registered at either is seen at both.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class MigrationBridgeTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int LEASE_SECONDS = 3;
 
     /// Beats after which a lease of three seconds would have ended several times over.
-    private static final int MANY_BEATS = 20;
+    private static final int MANY_HEARTBEATS = 20;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private RecordingProxy toPeer;
     private RecordingProxy toNode;
     private NodeProcess node;
     private EurekaServerProcess peer;
-    private EurekaCalls here;
-    private EurekaCalls there;
-    private Beats beats;
+    private EurekaTestClient nodeEureka;
+    private EurekaTestClient peerEureka;
+    private EurekaHeartbeatSender heartbeats;
 
     @BeforeEach
     void start() throws Exception {
@@ -44,19 +44,19 @@ class MigrationBridgeTest {
         toNode = new RecordingProxy();
         peer = peerOn(ReservedPorts.reserve());
         toPeer.target(peer.eurekaUrl());
-        there = new EurekaCalls(peer.eurekaUrl());
-        beats = new Beats();
+        peerEureka = new EurekaTestClient(peer.eurekaUrl());
+        heartbeats = new EurekaHeartbeatSender();
         // One that was there long before anybody thought of moving.
-        beats.begin(there, "LEGACY", "legacy-1", LEASE_SECONDS);
-        node = NodeProcess.start(folder.resolve("node"), "eureka.peers=" + toPeer.eurekaUrl());
+        heartbeats.register(peerEureka, "LEGACY", "legacy-1", LEASE_SECONDS);
+        node = NodeProcess.start(directory.resolve("node"), "eureka.peers=" + toPeer.eurekaUrl());
         toNode.target(node.eurekaUrl());
-        here = new EurekaCalls(node.eurekaUrl());
-        beats.begin(here, "MOVED", "moved-1", LEASE_SECONDS);
+        nodeEureka = new EurekaTestClient(node.eurekaUrl());
+        heartbeats.register(nodeEureka, "MOVED", "moved-1", LEASE_SECONDS);
     }
 
     @AfterEach
     void stop() {
-        beats.close();
+        heartbeats.close();
         node.close();
         peer.close();
         toPeer.close();
@@ -67,8 +67,8 @@ class MigrationBridgeTest {
         return EurekaServerProcess.startOn(
                 port,
                 JavaProcess.sameJava(),
-                Examples.eurekaPeer(),
-                folder.resolve("eureka.log"),
+                ExamplePaths.eurekaPeer(),
+                directory.resolve("eureka.log"),
                 "eureka.client.service-url.defaultZone=" + toNode.eurekaUrl(),
                 "eureka.server.use-read-only-response-cache=false",
                 // A fetch that is built while something registers may stay cached without it, by
@@ -82,19 +82,19 @@ class MigrationBridgeTest {
 
     private void awaitBothHave(String... ids) throws Exception {
         Set<String> expected = Set.of(ids);
-        for (EurekaCalls side : List.of(here, there)) {
+        for (EurekaTestClient side : List.of(nodeEureka, peerEureka)) {
             try {
                 Conditions.await(
                         side.url() + " to have " + expected,
-                        SOON,
+                        TIMEOUT,
                         () -> side.ids().equals(expected));
             } catch (AssertionError late) {
                 throw new AssertionError(
                         "%s; the node has %s, the peer %s; to the peer went, of moved-1: %s"
                                 .formatted(
                                         late.getMessage(),
-                                        here.ids(),
-                                        there.ids(),
+                                        nodeEureka.ids(),
+                                        peerEureka.ids(),
                                         toPeer.actions("moved-1")),
                         late);
             }
@@ -102,10 +102,10 @@ class MigrationBridgeTest {
     }
 
     private void awaitStatus(String app, String id, String status) {
-        for (EurekaCalls side : Set.of(here, there)) {
+        for (EurekaTestClient side : Set.of(nodeEureka, peerEureka)) {
             Conditions.await(
                     id + " to be " + status + " at " + side.url(),
-                    SOON,
+                    TIMEOUT,
                     () ->
                             TestHttp.get(side.url() + "apps/" + app + "/" + id)
                                     .body()
@@ -114,53 +114,53 @@ class MigrationBridgeTest {
         }
     }
 
-    private static int put(EurekaCalls side, String path) throws Exception {
+    private static int put(EurekaTestClient side, String path) throws Exception {
         return TestHttp.call("PUT", side.url() + path, "").status();
     }
 
-    private static int delete(EurekaCalls side, String path) throws Exception {
+    private static int delete(EurekaTestClient side, String path) throws Exception {
         return TestHttp.call("DELETE", side.url() + path, "").status();
     }
 
-    private void awaitBeats(RecordingProxy way, String id, int more) {
-        long from = way.count(id, "Heartbeat");
+    private void awaitHeartbeats(RecordingProxy proxy, String id, int more) {
+        long from = proxy.count(id, "Heartbeat");
         Conditions.await(
-                more + " beats for " + id, SOON, () -> way.count(id, "Heartbeat") >= from + more);
+                more + " beats for " + id, TIMEOUT, () -> proxy.count(id, "Heartbeat") >= from + more);
     }
 
     @Test
-    void whatIsRegisteredAtEitherSideIsSeenAtBoth() throws Exception {
+    void instancesRegisteredOnEitherSideAreVisibleOnBoth() throws Exception {
         awaitBothHave("legacy-1", "moved-1");
-        beats.begin(there, "LEGACY", "legacy-2", LEASE_SECONDS);
-        beats.begin(here, "MOVED", "moved-2", LEASE_SECONDS);
+        heartbeats.register(peerEureka, "LEGACY", "legacy-2", LEASE_SECONDS);
+        heartbeats.register(nodeEureka, "MOVED", "moved-2", LEASE_SECONDS);
         awaitBothHave("legacy-1", "legacy-2", "moved-1", "moved-2");
 
         // Copies live by the beats that come from the other side.
-        awaitBeats(toPeer, "moved-1", MANY_BEATS / 2);
-        awaitBeats(toNode, "legacy-1", MANY_BEATS / 2);
+        awaitHeartbeats(toPeer, "moved-1", MANY_HEARTBEATS / 2);
+        awaitHeartbeats(toNode, "legacy-1", MANY_HEARTBEATS / 2);
         awaitBothHave("legacy-1", "legacy-2", "moved-1", "moved-2");
 
         // An operator at either side, for an instance of either side.
-        assertThat(put(here, "apps/LEGACY/legacy-1/status?value=OUT_OF_SERVICE")).isEqualTo(200);
+        assertThat(put(nodeEureka, "apps/LEGACY/legacy-1/status?value=OUT_OF_SERVICE")).isEqualTo(200);
         awaitStatus("LEGACY", "legacy-1", "OUT_OF_SERVICE");
-        assertThat(delete(here, "apps/LEGACY/legacy-1/status?value=UP")).isEqualTo(200);
+        assertThat(delete(nodeEureka, "apps/LEGACY/legacy-1/status?value=UP")).isEqualTo(200);
         awaitStatus("LEGACY", "legacy-1", "UP");
-        assertThat(put(there, "apps/MOVED/moved-1/status?value=OUT_OF_SERVICE")).isEqualTo(200);
+        assertThat(put(peerEureka, "apps/MOVED/moved-1/status?value=OUT_OF_SERVICE")).isEqualTo(200);
         awaitStatus("MOVED", "moved-1", "OUT_OF_SERVICE");
-        awaitBeats(toPeer, "moved-1", MANY_BEATS / 4);
+        awaitHeartbeats(toPeer, "moved-1", MANY_HEARTBEATS / 4);
         awaitStatus("MOVED", "moved-1", "OUT_OF_SERVICE");
-        assertThat(delete(there, "apps/MOVED/moved-1/status?value=UP")).isEqualTo(200);
+        assertThat(delete(peerEureka, "apps/MOVED/moved-1/status?value=UP")).isEqualTo(200);
         awaitStatus("MOVED", "moved-1", "UP");
 
         // Good-byes, and a silent death at either side.
-        beats.stop("legacy-2");
-        assertThat(there.cancel("LEGACY", "legacy-2")).isEqualTo(200);
-        beats.stop("moved-2");
-        assertThat(here.cancel("MOVED", "moved-2")).isEqualTo(200);
+        heartbeats.stop("legacy-2");
+        assertThat(peerEureka.cancel("LEGACY", "legacy-2")).isEqualTo(200);
+        heartbeats.stop("moved-2");
+        assertThat(nodeEureka.cancel("MOVED", "moved-2")).isEqualTo(200);
         awaitBothHave("legacy-1", "moved-1");
-        beats.stop("legacy-1");
+        heartbeats.stop("legacy-1");
         awaitBothHave("moved-1");
-        beats.stop("moved-1");
+        heartbeats.stop("moved-1");
         awaitBothHave();
 
         // Nothing was told back to where it came from.
@@ -174,33 +174,33 @@ class MigrationBridgeTest {
         assertThat(toNode.actions("moved-2")).isEmpty();
         assertThat(toPeer.count("moved-1", "Register"))
                 .as("registrations, not floods")
-                .isLessThan(MANY_BEATS / 2);
+                .isLessThan(MANY_HEARTBEATS / 2);
     }
 
     @Test
-    void aKillOfEitherSideTakesNothing() throws Exception {
+    void killingEitherSideLosesNoInstances() throws Exception {
         awaitBothHave("legacy-1", "moved-1");
 
         node.kill();
-        beats.stop("legacy-1");
-        beats.stop("moved-1");
-        beats.begin(there, "LEGACY", "legacy-1", LEASE_SECONDS);
-        beats.begin(there, "LEGACY", "legacy-2", LEASE_SECONDS);
+        heartbeats.stop("legacy-1");
+        heartbeats.stop("moved-1");
+        heartbeats.register(peerEureka, "LEGACY", "legacy-1", LEASE_SECONDS);
+        heartbeats.register(peerEureka, "LEGACY", "legacy-2", LEASE_SECONDS);
         node.restart();
-        beats.begin(here, "MOVED", "moved-1", LEASE_SECONDS);
+        heartbeats.register(nodeEureka, "MOVED", "moved-1", LEASE_SECONDS);
         awaitBothHave("legacy-1", "legacy-2", "moved-1");
 
         // The peer forgets everything when it ends; what is registered here is its own to keep.
         int port = peer.port();
         peer.process().kill();
-        beats.begin(here, "MOVED", "moved-2", LEASE_SECONDS);
+        heartbeats.register(nodeEureka, "MOVED", "moved-2", LEASE_SECONDS);
         Conditions.await(
                 "those that are registered here",
-                SOON,
-                () -> here.ids().containsAll(Set.of("moved-1", "moved-2")));
+                TIMEOUT,
+                () -> nodeEureka.ids().containsAll(Set.of("moved-1", "moved-2")));
         peer = peerOn(port);
         awaitBothHave("legacy-1", "legacy-2", "moved-1", "moved-2");
-        assertThat(put(here, "apps/MOVED/moved-2/status?value=OUT_OF_SERVICE")).isEqualTo(200);
+        assertThat(put(nodeEureka, "apps/MOVED/moved-2/status?value=OUT_OF_SERVICE")).isEqualTo(200);
         awaitStatus("MOVED", "moved-2", "OUT_OF_SERVICE");
     }
 }

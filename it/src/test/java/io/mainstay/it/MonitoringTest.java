@@ -39,7 +39,7 @@ import java.util.regex.Pattern;
 /// What people who watch over a node see: RabbitMQ's dashboard, the checks of Nagios (Debian's package `nagios-plugins-rabbitmq`), our alerts, and `mainstay status`.
 class MonitoringTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Path OPS = Path.of("..", "ops");
 
     /// What the panels of RabbitMQ's dashboard "RabbitMQ-Overview" ask for.
@@ -86,7 +86,7 @@ class MonitoringTest {
                     "rabbitmq_queues_deleted_total",
                     "rabbitmq_resident_memory_limit_bytes");
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
     private static Connection connection;
 
@@ -95,13 +95,13 @@ class MonitoringTest {
 
     @BeforeAll
     static void startAndUse() throws Exception {
-        node = NodeProcess.start(folder.resolve("node"));
+        node = NodeProcess.start(directory.resolve("node"));
         connection = factory().newConnection();
         use(connection.createChannel());
         metrics =
                 Conditions.awaitValue(
                         "the figures of what was done",
-                        SOON,
+                        TIMEOUT,
                         () -> {
                             String now = management("/metrics");
                             return value(now, "rabbitmq_queue_messages_ready") == 1
@@ -113,7 +113,7 @@ class MonitoringTest {
 
     private static ConnectionFactory factory() {
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setHandshakeTimeout((int) SOON.toMillis());
+        factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort());
         return factory;
@@ -132,24 +132,24 @@ class MonitoringTest {
         }
         channel.basicPublish("nowhere", "", true, null, new byte[1]);
         channel.basicPublish("nowhere", "", false, null, new byte[1]);
-        channel.waitForConfirmsOrDie(SOON.toMillis());
+        channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
         channel.basicGet("orders", true);
         GetResponse got = channel.basicGet("orders", false);
         channel.basicNack(got.getEnvelope().getDeliveryTag(), false, true);
         channel.basicAck(channel.basicGet("orders", false).getEnvelope().getDeliveryTag(), false);
-        take(channel, true, 2);
-        take(channel, false, 1);
+        consume(channel, true, 2);
+        consume(channel, false, 1);
         channel.basicGet("orders", false);
         channel.basicPublish(
                 "", "orders", MessageProperties.MINIMAL_PERSISTENT_BASIC, new byte[200]);
-        channel.waitForConfirmsOrDie(SOON.toMillis());
+        channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
         channel.queueDeclare("empty", true, false, false, null);
         channel.basicGet("empty", true);
         connection.createChannel().close();
     }
 
     /// By a consumer with room for one message at a time.
-    private static void take(Channel channel, boolean autoAck, int count) throws Exception {
+    private static void consume(Channel channel, boolean autoAck, int count) throws Exception {
         Channel own = connection.createChannel();
         own.basicQos(1);
         List<Long> tags = new ArrayList<>();
@@ -159,7 +159,7 @@ class MonitoringTest {
             for (int i = 0; i < count; i++) {
                 channel.basicPublish("", source, null, new byte[1]);
             }
-            channel.waitForConfirmsOrDie(SOON.toMillis());
+            channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
         }
         String consumer =
                 own.basicConsume(
@@ -173,7 +173,7 @@ class MonitoringTest {
                         tag -> {});
         Conditions.await(
                 "deliveries",
-                SOON,
+                TIMEOUT,
                 () -> {
                     synchronized (tags) {
                         return tags.size() == count;
@@ -220,7 +220,7 @@ class MonitoringTest {
     }
 
     @Test
-    void rabbitsOverviewDashboardIsFull() throws Exception {
+    void rabbitMqOverviewDashboardHasAllItsMetrics() throws Exception {
         assertThat(DASHBOARD).allMatch(name -> value(metrics, name) >= 0);
         Map<String, Integer> counted =
                 Map.ofEntries(
@@ -251,7 +251,7 @@ class MonitoringTest {
     }
 
     @Test
-    void theChecksOfNagiosAreContent() throws Exception {
+    void nagiosChecksPass() throws Exception {
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/check_rabbitmq_overview")),
                 "skipped: package nagios-plugins-rabbitmq");
@@ -272,13 +272,13 @@ class MonitoringTest {
             line.add("/usr/bin/check_rabbitmq_" + check.getFirst());
             line.addAll(List.of("-H", "127.0.0.1", "--port", "" + node.managementPort()));
             line.addAll(check.subList(1, check.size()));
-            Path out = folder.resolve("nagios.txt");
+            Path out = directory.resolve("nagios.txt");
             Process process =
                     new ProcessBuilder(line)
                             .redirectErrorStream(true)
                             .redirectOutput(out.toFile())
                             .start();
-            assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(process.exitValue()).as(line + ": " + Files.readString(out)).isZero();
         }
     }
@@ -304,9 +304,9 @@ class MonitoringTest {
     }
 
     @Test
-    void statusSaysThatAllIsWell() throws Exception {
-        Program.Ended ended =
-                new Program(folder)
+    void statusReportsAHealthyNode() throws Exception {
+        CliRunner.Result ended =
+                new CliRunner(directory)
                         .run(
                                 Map.of(),
                                 "status",
@@ -320,8 +320,8 @@ class MonitoringTest {
     }
 
     @Test
-    void aKilledNodeRemembersWhatWas() throws Exception {
-        try (NodeProcess other = NodeProcess.start(folder.resolve("killed"))) {
+    void historyReportsTheKillAfterARestart() throws Exception {
+        try (NodeProcess other = NodeProcess.start(directory.resolve("killed"))) {
             other.kill();
             other.restart();
             assertThat(get(other.httpUrl() + "/api/v1/history"))

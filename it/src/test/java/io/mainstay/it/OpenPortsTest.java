@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 
 /// Whom a new user turns away, by a stock Eureka client that comes without credentials.
 class OpenPortsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Pattern BEATS = Pattern.compile("\"beats\":(\\d+)");
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Pattern HEARTBEATS = Pattern.compile("\"beats\":(\\d+)");
     private static final String DEFINITIONS =
             """
             {"users":[{"name":"shop","password_hash":"","hashing_algorithm":"rabbit_password_hashing_sha256","tags":[]},
@@ -31,29 +31,29 @@ class OpenPortsTest {
              "permissions":[{"user":"shop","vhost":"/","configure":".*","write":".*","read":".*"}]}
             """;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
-    private static long beats(NodeProcess node) throws Exception {
-        Matcher beats =
-                BEATS.matcher(
+    private static long heartbeats(NodeProcess node) throws Exception {
+        Matcher heartbeats =
+                HEARTBEATS.matcher(
                         TestHttp.get(node.httpUrl() + "/api/v1/registry/services/INVENTORY").body());
-        return beats.find() ? Long.parseLong(beats.group(1)) : -1;
+        return heartbeats.find() ? Long.parseLong(heartbeats.group(1)) : -1;
     }
 
     @Test
-    void usersOfMessagingLeaveEurekasClientsAloneAndAUserOfTheNodeNamesWhomItTurnsAway()
+    void messagingUsersDoNotAffectEurekaClientsAndANodeUserReportsRejectedClients()
             throws Exception {
-        Program program = new Program(folder);
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
+        CliRunner program = new CliRunner(directory);
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 DemoServiceProcess inventory =
                         DemoServiceProcess.launch(
                                 JavaProcess.sameJava(),
-                                Examples.demoService(),
-                                folder,
+                                ExamplePaths.demoService(),
+                                directory,
                                 "inventory",
                                 node.eurekaUrl())) {
             inventory.awaitStarted();
-            Conditions.await("the first beat", SOON, () -> beats(node) > 0);
+            Conditions.await("the first beat", TIMEOUT, () -> heartbeats(node) > 0);
 
             String guest =
                     Base64.getEncoder()
@@ -71,8 +71,8 @@ class OpenPortsTest {
             assertThat(TestHttp.get(node.httpUrl() + "/api/v1/messaging/queues").status())
                     .isEqualTo(401);
 
-            long before = beats(node);
-            Conditions.await("more beats", SOON, () -> beats(node) > before + 2);
+            long before = heartbeats(node);
+            Conditions.await("more beats", TIMEOUT, () -> heartbeats(node) > before + 2);
             assertThat(inventory.visibleInstances()).containsExactly(inventory.id());
             assertThat(inventory.process().log()).doesNotContainPattern("(?<![.:\\d])401(?!\\d)");
 
@@ -88,7 +88,7 @@ class OpenPortsTest {
                     .contains("Open to everybody on this machine: eureka, grpc")
                     .containsPattern("access.eureka +everybody on this machine")
                     .containsPattern("access.messaging +users");
-            Program.Ended added = program.run(boss, "user", "add", "ann", "--role", "viewer");
+            CliRunner.Result added = program.run(boss, "user", "add", "ann", "--role", "viewer");
             assertThat(added.exitCode()).as(added.err()).isZero();
             assertThat(added.err()).contains("Turned away", "INVENTORY (1)");
             assertThat(TestHttp.get(node.eurekaUrl() + "apps/").status()).isEqualTo(401);

@@ -28,16 +28,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// A restored copy can be started without calling the services that the original calls.
 class PausedBackupCopyTest {
 
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final String QUICK_RETRIES = "transactions.retry-ms=50";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final AtomicInteger status = new AtomicInteger(503);
 
     @Test
-    void restoreNamesWhatResumesAndAPausedCopyCallsNobody() throws Exception {
+    void restoreListsResumedWorkAndAPausedNodeCallsNoService() throws Exception {
         HttpServer service =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         service.createContext(
@@ -50,7 +50,7 @@ class PausedBackupCopyTest {
         service.start();
         try {
             String url = "http://127.0.0.1:" + service.getAddress().getPort();
-            Path copy = folder.resolve("copy");
+            Path copy = directory.resolve("copy");
             assertThat(
                             run(
                                     "restore",
@@ -68,7 +68,7 @@ class PausedBackupCopyTest {
                         .step(url + "/new", url + "/undo", "{}")
                         .submit();
                 Instant overdue = due.plusSeconds(2);
-                Conditions.await("the job's time", LONG, () -> Instant.now().isAfter(overdue));
+                Conditions.await("the job's time", TIMEOUT, () -> Instant.now().isAfter(overdue));
 
                 assertThat(calls).isEmpty();
                 assertThat(TestHttp.get(paused.httpUrl() + "/api/v1/overview").body())
@@ -77,7 +77,7 @@ class PausedBackupCopyTest {
             try (NodeProcess resumed = NodeProcess.start(copy)) {
                 Conditions.await(
                         "all calls",
-                        LONG,
+                        TIMEOUT,
                         () -> calls.containsAll(List.of("/open", "/new", "/due")));
                 assertThat(TestHttp.get(resumed.httpUrl() + "/api/v1/overview").body())
                         .doesNotContain("outgoing-calls-paused");
@@ -88,10 +88,10 @@ class PausedBackupCopyTest {
     }
 
     private String backUpOpenSagaAndJob(String url) throws Exception {
-        String file = folder.resolve("node.backup").toString();
+        String file = directory.resolve("node.backup").toString();
         try (NodeProcess original =
                 NodeProcess.start(
-                        folder.resolve("original"),
+                        directory.resolve("original"),
                         QUICK_RETRIES,
                         "transactions.retry-max-ms=200")) {
             TransactionClient.to("http://127.0.0.1:" + original.dtmPort())
@@ -99,7 +99,7 @@ class PausedBackupCopyTest {
                     .step(url + "/open", url + "/undo", "{}")
                     .submit();
             assertThat(putJob(original, "yearly", "0 0 1 1 *", url + "/yearly")).isTrue();
-            Conditions.await("the first call", LONG, () -> calls.contains("/open"));
+            Conditions.await("the first call", TIMEOUT, () -> calls.contains("/open"));
             run("backup", file, "--server", original.httpUrl());
         }
         return file;
@@ -109,7 +109,7 @@ class PausedBackupCopyTest {
     private static Instant putJobDueSoon(NodeProcess node, String target) {
         return Conditions.awaitValue(
                 "a job",
-                LONG,
+                TIMEOUT,
                 () -> {
                     Instant due = Instant.now().plusSeconds(1);
                     return putJob(node, "due", due.toString(), target) ? due : null;

@@ -28,8 +28,8 @@ import java.util.zip.GZIPInputStream;
 /// Stands between two registries, passes calls on and remembers the items of the batches that went through.
 final class RecordingProxy implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration TIME_OUT = Duration.ofSeconds(60);
-    private static final Set<String> PASSED =
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Set<String> FORWARDED_HEADERS =
             Set.of(
                     "accept",
                     "content-type",
@@ -49,7 +49,7 @@ final class RecordingProxy implements AutoCloseable {
     RecordingProxy() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(threads);
-        server.createContext("/", this::pass);
+        server.createContext("/", this::forward);
         server.start();
     }
 
@@ -74,7 +74,7 @@ final class RecordingProxy implements AutoCloseable {
         return items.size();
     }
 
-    private void pass(HttpExchange exchange) throws IOException {
+    private void forward(HttpExchange exchange) throws IOException {
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
             if (target.isEmpty()) {
@@ -83,23 +83,23 @@ final class RecordingProxy implements AutoCloseable {
             }
             String path = exchange.getRequestURI().toString();
             String below = path.replaceFirst("^/eureka/", "");
-            remember(exchange, below, body);
+            recordItems(exchange, below, body);
             HttpRequest.Builder request =
-                    HttpRequest.newBuilder(URI.create(target + below)).timeout(TIME_OUT);
+                    HttpRequest.newBuilder(URI.create(target + below)).timeout(TIMEOUT);
             exchange.getRequestHeaders()
                     .forEach(
                             (name, values) -> {
-                                if (PASSED.contains(name.toLowerCase(java.util.Locale.ROOT))) {
+                                if (FORWARDED_HEADERS.contains(name.toLowerCase(java.util.Locale.ROOT))) {
                                     request.header(name, values.getFirst());
                                 }
                             });
             request.method(exchange.getRequestMethod(), BodyPublishers.ofByteArray(body));
-            HttpResponse<byte[]> answer = client.send(request.build(), BodyHandlers.ofByteArray());
-            answer.headers()
+            HttpResponse<byte[]> response = client.send(request.build(), BodyHandlers.ofByteArray());
+            response.headers()
                     .firstValue("content-type")
                     .ifPresent(type -> exchange.getResponseHeaders().set("Content-Type", type));
-            byte[] sent = answer.body();
-            exchange.sendResponseHeaders(answer.statusCode(), sent.length == 0 ? -1 : sent.length);
+            byte[] sent = response.body();
+            exchange.sendResponseHeaders(response.statusCode(), sent.length == 0 ? -1 : sent.length);
             if (sent.length > 0) {
                 exchange.getResponseBody().write(sent);
             }
@@ -111,7 +111,7 @@ final class RecordingProxy implements AutoCloseable {
         }
     }
 
-    private void remember(HttpExchange exchange, String path, byte[] body) throws IOException {
+    private void recordItems(HttpExchange exchange, String path, byte[] body) throws IOException {
         if (!path.startsWith("peerreplication/batch")) {
             items.add(new Item(exchange.getRequestMethod(), path));
             return;

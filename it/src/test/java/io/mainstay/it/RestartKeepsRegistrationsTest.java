@@ -16,12 +16,12 @@ import java.util.TreeSet;
 class RestartKeepsRegistrationsTest {
     private static final int LEASE_SECONDS = 600;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void instancesMetadataAndStatusOverridesOutliveTheNode() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder)) {
-            EurekaCalls calls = new EurekaCalls(node.eurekaUrl());
+    void instancesMetadataAndStatusOverridesSurviveARestart() throws Exception {
+        try (NodeProcess node = NodeProcess.start(directory)) {
+            EurekaTestClient calls = new EurekaTestClient(node.eurekaUrl());
             Set<String> expected = new TreeSet<>();
             for (int i = 0; i < 40; i++) {
                 assertThat(calls.register("APP" + i % 4, "i" + i, LEASE_SECONDS)).isEqualTo(204);
@@ -45,7 +45,7 @@ class RestartKeepsRegistrationsTest {
         }
     }
 
-    private static void assertKept(NodeProcess node, EurekaCalls calls, Set<String> expected)
+    private static void assertKept(NodeProcess node, EurekaTestClient calls, Set<String> expected)
             throws Exception {
         assertThat(calls.ids()).isEqualTo(expected);
         assertThat(calls.status("APP3", "i3")).as("cancelled").isEqualTo(404);

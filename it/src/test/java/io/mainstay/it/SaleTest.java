@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SaleTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private JavaProcess sale(String... more) {
         List<String> arguments =
@@ -34,7 +34,7 @@ class SaleTest {
                         "--server-classpath",
                         JavaProcess.sameClasspath(),
                         "--sale-dir",
-                        Examples.sale().toString());
+                        ExamplePaths.sale().toString());
         List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of(more));
         return JavaProcess.start(
@@ -42,12 +42,12 @@ class SaleTest {
                         "sale",
                         JavaProcess.sameJava(),
                         List.of("-Xmx128m", "-XX:TieredStopAtLevel=1"),
-                        Examples.demo().resolve("classes")
+                        ExamplePaths.demo().resolve("classes")
                                 + File.pathSeparator
                                 + JavaProcess.sameClasspath(),
                         "io.mainstay.demo.sale.SaleDemo",
                         all,
-                        folder.resolve("sale.log")));
+                        directory.resolve("sale.log")));
     }
 
     private static void awaitEnd(JavaProcess sale) {
@@ -55,7 +55,7 @@ class SaleTest {
     }
 
     @Test
-    void nothingIsOversoldAndEveryPaidOrderIsTold() {
+    void nothingIsOversoldAndEveryPaidOrderIsNotified() {
         try (JavaProcess sale = sale()) {
             awaitEnd(sale);
             assertThat(sale.exitCode()).as(sale.log()).isZero();
@@ -64,7 +64,7 @@ class SaleTest {
     }
 
     @Test
-    void aStockThatForgetsToGiveBackIsNoticed() {
+    void stockServiceThatSkipsCompensationIsDetected() {
         try (JavaProcess sale = sale("--forgetful")) {
             awaitEnd(sale);
             assertThat(sale.exitCode()).as(sale.log()).isEqualTo(1);
@@ -77,7 +77,7 @@ class SaleTest {
     @Test
     void aPersonBuysOnThePage() {
         try (JavaProcess sale = sale("--keep");
-                Browser browser = Browser.open()) {
+                HeadlessBrowser browser = HeadlessBrowser.open()) {
             Pattern address = Pattern.compile("The sale: (\\S+)");
             String url =
                     Conditions.awaitValue(
@@ -87,7 +87,7 @@ class SaleTest {
                                 Matcher found = address.matcher(sale.log());
                                 return found.find() ? found.group(1) : null;
                             });
-            browser.go(url);
+            browser.navigate(url);
             browser.awaitText("#name", "lamp");
             browser.awaitText("#buy", "Not yet");
             browser.awaitText("#clock", "It is open.");

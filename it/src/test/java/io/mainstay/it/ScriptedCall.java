@@ -10,12 +10,12 @@ import java.io.IOException;
 /// @param path below the Eureka base, without a slash at the start
 /// @param json body; empty for none
 /// @param accept header
-/// @param copy whether it comes from a peer rather than from an application
+/// @param replication whether it comes from a peer rather than from an application
 record ScriptedCall(
-        String kind, String method, String path, String json, String accept, boolean copy) {
+        String kind, String method, String path, String json, String accept, boolean replication) {
 
     TestHttp.Response send(String eurekaUrl) throws IOException, InterruptedException {
-        return copy
+        return replication
                 ? TestHttp.call(
                         method,
                         eurekaUrl + path,
@@ -28,7 +28,7 @@ record ScriptedCall(
 
     @Override
     public String toString() {
-        return (copy ? "copy of " : "")
+        return (replication ? "copy of " : "")
                 + kind
                 + ": "
                 + method

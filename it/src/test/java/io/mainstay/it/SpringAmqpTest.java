@@ -30,7 +30,7 @@ class SpringAmqpTest {
     private static final List<String> QUEUES =
             List.of("payment", "payment.later", "payment.dead", "payment.quote", "notification");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private SpringProgram launch(NodeProcess node, String name, Path program, String profiles) {
         return SpringProgram.launch(
@@ -38,18 +38,18 @@ class SpringAmqpTest {
                 program,
                 "io.mainstay.example.amqp.OrdersApplication",
                 node.amqpPort(),
-                folder,
+                directory,
                 "--spring.profiles.active=" + profiles,
                 "--orders.count=" + COUNT,
-                "--orders.books=" + folder.resolve("books"));
+                "--orders.books=" + directory.resolve("books"));
     }
 
     private static int confirmed(SpringProgram order) {
-        return order.said("confirmed").stream().mapToInt(Integer::parseInt).max().orElse(0);
+        return order.linesAfter("confirmed").stream().mapToInt(Integer::parseInt).max().orElse(0);
     }
 
     private Set<String> entered(String what) throws IOException {
-        Path entries = folder.resolve("books").resolve(what);
+        Path entries = directory.resolve("books").resolve(what);
         if (!Files.exists(entries)) {
             return Set.of();
         }
@@ -61,22 +61,22 @@ class SpringAmqpTest {
 
     @Test
     void everyOrderIsPaidOnceAndNotifiedThroughKillsOfAConsumerAndOfTheNode() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 SpringProgram one =
-                        launch(node, "one", Examples.springAmqp(), "payment,notification");
+                        launch(node, "one", ExamplePaths.springAmqp(), "payment,notification");
                 SpringProgram other =
-                        launch(node, "other", Examples.springAmqpOlder(), "payment,notification")) {
+                        launch(node, "other", ExamplePaths.springAmqpOlder(), "payment,notification")) {
             one.awaitReady();
             other.awaitReady();
             List<SpringProgram> payments = List.of(one, other);
-            try (SpringProgram order = launch(node, "order", Examples.springAmqp(), "order")) {
+            try (SpringProgram order = launch(node, "order", ExamplePaths.springAmqp(), "order")) {
                 // Three tries of an order that always fails, then it goes where dead letters go.
                 order.await(
-                        "its poison buried", () -> !SpringProgram.said(payments, "dead").isEmpty());
-                assertThat(SpringProgram.said(payments, "dead"))
+                        "its poison buried", () -> !SpringProgram.linesAfter(payments, "dead").isEmpty());
+                assertThat(SpringProgram.linesAfter(payments, "dead"))
                         .containsExactly("order-poison rejected from payment");
                 assertThat(
-                                SpringProgram.said(payments, "failed").stream()
+                                SpringProgram.linesAfter(payments, "failed").stream()
                                         .filter("order-poison"::equals))
                         .hasSize(3);
 
@@ -87,9 +87,9 @@ class SpringAmqpTest {
                 node.kill();
                 assertThat(order.process().isAlive()).as("in the middle").isTrue();
                 node.restart();
-                order.awaitEnd();
-                assertThat(order.said("returned")).containsExactly("nobody");
-                assertThat(order.said("quote")).containsExactly("order pays 42");
+                order.awaitExit();
+                assertThat(order.linesAfter("returned")).containsExactly("nobody");
+                assertThat(order.linesAfter("quote")).containsExactly("order pays 42");
             }
 
             Set<String> expected = new TreeSet<>(Set.of("order-flaky", "order-later"));
@@ -99,19 +99,19 @@ class SpringAmqpTest {
             other.await("all notified", () -> entered("notified").size() >= expected.size());
             assertThat(entered("paid")).isEqualTo(expected);
             assertThat(entered("notified")).isEqualTo(expected);
-            assertThat(SpringProgram.said(payments, "paid")).doesNotHaveDuplicates();
+            assertThat(SpringProgram.linesAfter(payments, "paid")).doesNotHaveDuplicates();
             awaitEmptyQueues(node);
         }
     }
 
     private boolean hasPaid(SpringProgram payment) {
-        return !payment.said("paid").isEmpty();
+        return !payment.linesAfter("paid").isEmpty();
     }
 
     /// Nothing is left over: what came twice was recognised and acknowledged as well.
     private static void awaitEmptyQueues(NodeProcess node) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setHandshakeTimeout((int) SpringProgram.SOON.toMillis());
+        factory.setHandshakeTimeout((int) SpringProgram.TIMEOUT.toMillis());
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort());
         try (Connection connection = factory.newConnection();
@@ -119,7 +119,7 @@ class SpringAmqpTest {
             for (String queue : QUEUES) {
                 Conditions.await(
                         queue + " to be empty",
-                        SpringProgram.SOON,
+                        SpringProgram.TIMEOUT,
                         () -> channel.queueDeclarePassive(queue).getMessageCount() == 0);
             }
         }

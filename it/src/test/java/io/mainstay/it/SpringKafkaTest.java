@@ -18,55 +18,55 @@ import java.util.TreeSet;
 class SpringKafkaTest {
     private static final int COUNT = 300;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private SpringProgram launch(NodeProcess node, String name, String profiles) {
         return SpringProgram.launch(
                 name,
-                Examples.springKafka(),
+                ExamplePaths.springKafka(),
                 "io.mainstay.example.kafka.OrdersApplication",
-                folder,
+                directory,
                 "--spring.kafka.bootstrap-servers=127.0.0.1:" + node.kafkaPort(),
                 "--spring.profiles.active=" + profiles,
                 "--orders.count=" + COUNT);
     }
 
     private static int stored(SpringProgram order) {
-        return order.said("stored").stream().mapToInt(Integer::parseInt).max().orElse(0);
+        return order.linesAfter("stored").stream().mapToInt(Integer::parseInt).max().orElse(0);
     }
 
     @Test
     void everyOrderIsPaidOnceThroughKillsOfAConsumerAndOfTheNode() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 SpringProgram one = launch(node, "one", "payment");
                 SpringProgram other = launch(node, "other", "payment,notification")) {
             one.awaitReady();
             other.awaitReady();
             try (SpringProgram order = launch(node, "order", "order")) {
-                order.await("a share for each", () -> !one.said("paid").isEmpty());
+                order.await("a share for each", () -> !one.linesAfter("paid").isEmpty());
                 one.process().kill();
                 int atKill = stored(order);
                 order.await("orders after it", () -> stored(order) > atKill);
                 node.kill();
                 assertThat(order.process().isAlive()).as("in the middle").isTrue();
                 node.restart();
-                order.awaitEnd();
+                order.awaitExit();
             }
-            other.await("all told", () -> told(other).size() >= COUNT);
+            other.await("all told", () -> notifiedOrders(other).size() >= COUNT);
 
-            assertThat(told(other)).doesNotHaveDuplicates().hasSize(COUNT);
-            assertThat(new TreeSet<>(told(other)))
+            assertThat(notifiedOrders(other)).doesNotHaveDuplicates().hasSize(COUNT);
+            assertThat(new TreeSet<>(notifiedOrders(other)))
                     .contains("order-1", "order-" + COUNT)
                     .doesNotContain("order-poison");
             other.await(
                     "its poison buried",
-                    () -> SpringProgram.said(List.of(one, other), "dead").contains("order-poison"));
+                    () -> SpringProgram.linesAfter(List.of(one, other), "dead").contains("order-poison"));
         }
     }
 
     /// Orders by record: one that is read again after a failure counts once.
-    private static List<String> told(SpringProgram notification) {
-        return notification.said("told").stream()
+    private static List<String> notifiedOrders(SpringProgram notification) {
+        return notification.linesAfter("told").stream()
                 .distinct()
                 .map(line -> line.substring(0, line.indexOf(' ')))
                 .toList();

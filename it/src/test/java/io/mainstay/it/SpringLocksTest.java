@@ -15,47 +15,47 @@ import java.util.List;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SpringLocksTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private SpringProgram launch(NodeProcess node, String name) {
         return SpringProgram.launch(
                 name,
-                Examples.springLocks(),
+                ExamplePaths.springLocks(),
                 "io.mainstay.example.locks.ReportsApplication",
-                folder,
+                directory,
                 "--mainstay.client.addresses=127.0.0.1:" + node.grpcPort(),
                 "--mainstay.locks.addresses=" + node.httpUrl(),
                 "--reports.name=" + name,
-                "--reports.page=" + folder.resolve("page"));
+                "--reports.page=" + directory.resolve("page"));
     }
 
     @Test
-    void oneLeadsAndOneAtATimeWrites() {
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
+    void oneInstanceLeadsAndWritesAreExclusive() {
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 SpringProgram one = launch(node, "one");
                 SpringProgram two = launch(node, "two")) {
             List<SpringProgram> both = List.of(one, two);
             both.forEach(
-                    program -> program.await("reports", () -> program.said("wrote").size() >= 20));
-            one.await("a leader", () -> !SpringProgram.said(both, "leads").isEmpty());
-            assertThat(SpringProgram.said(both, "leads"))
+                    program -> program.await("reports", () -> program.linesAfter("wrote").size() >= 20));
+            one.await("a leader", () -> !SpringProgram.linesAfter(both, "leads").isEmpty());
+            assertThat(SpringProgram.linesAfter(both, "leads"))
                     .as(one.process().log() + two.process().log())
                     .hasSize(1);
-            assertThat(SpringProgram.said(both, "clash")).isEmpty();
-            assertThat(SpringProgram.said(both, "wrote")).doesNotHaveDuplicates();
+            assertThat(SpringProgram.linesAfter(both, "clash")).isEmpty();
+            assertThat(SpringProgram.linesAfter(both, "wrote")).doesNotHaveDuplicates();
             both.forEach(SpringLocksTest::assertTokensRise);
 
-            SpringProgram leader = one.said("leads").isEmpty() ? two : one;
+            SpringProgram leader = one.linesAfter("leads").isEmpty() ? two : one;
             SpringProgram other = leader == one ? two : one;
             leader.close();
-            other.await("to lead", () -> !other.said("leads").isEmpty());
-            int before = other.said("wrote").size();
-            other.await("to write on", () -> other.said("wrote").size() > before + 1);
+            other.await("to lead", () -> !other.linesAfter("leads").isEmpty());
+            int before = other.linesAfter("wrote").size();
+            other.await("to write on", () -> other.linesAfter("wrote").size() > before + 1);
             assertTokensRise(other);
         }
     }
 
     private static void assertTokensRise(SpringProgram program) {
-        assertThat(program.said("wrote").stream().map(Long::valueOf).toList()).isSorted();
+        assertThat(program.linesAfter("wrote").stream().map(Long::valueOf).toList()).isSorted();
     }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /// A Spring application without a port of its own: what it does it says on lines of a verb and more words.
 public record SpringProgram(JavaProcess process) implements AutoCloseable {
-    static final Duration SOON = Duration.ofSeconds(90);
+    static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private static final List<String> FLAGS = JavaProcess.quickStartFlags("96m");
 
@@ -38,7 +38,7 @@ public record SpringProgram(JavaProcess process) implements AutoCloseable {
     }
 
     /// What followed `verb`, line by line.
-    public List<String> said(String verb) {
+    public List<String> linesAfter(String verb) {
         return process.log()
                 .lines()
                 .filter(line -> line.startsWith(verb + " "))
@@ -46,14 +46,14 @@ public record SpringProgram(JavaProcess process) implements AutoCloseable {
                 .toList();
     }
 
-    public static List<String> said(List<SpringProgram> programs, String verb) {
-        return programs.stream().flatMap(program -> program.said(verb).stream()).toList();
+    public static List<String> linesAfter(List<SpringProgram> programs, String verb) {
+        return programs.stream().flatMap(program -> program.linesAfter(verb).stream()).toList();
     }
 
     public void await(String what, Conditions.Condition condition) {
         Conditions.await(
                 process.name() + ": " + what,
-                SOON,
+                TIMEOUT,
                 () -> {
                     if (condition.isMet()) {
                         return true;
@@ -72,9 +72,9 @@ public record SpringProgram(JavaProcess process) implements AutoCloseable {
     /// Waits until it has ended by itself.
     ///
     /// @throws AssertionError if it takes too long or its exit code is not 0
-    public void awaitEnd() {
+    public void awaitExit() {
         try {
-            Conditions.await(process.name() + " to end", SOON, () -> !process.isAlive());
+            Conditions.await(process.name() + " to end", TIMEOUT, () -> !process.isAlive());
         } catch (AssertionError e) {
             throw new AssertionError(process.log(), e);
         }

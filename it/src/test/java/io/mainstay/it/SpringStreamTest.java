@@ -21,7 +21,7 @@ class SpringStreamTest {
     private static final int COUNT = 200;
     private static final int TRIES = 3;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private SpringProgram launch(
             NodeProcess node, String name, Path program, String profile, int index) {
@@ -30,24 +30,24 @@ class SpringStreamTest {
                 program,
                 "io.mainstay.example.stream.StreamApplication",
                 node.amqpPort(),
-                folder,
+                directory,
                 "--spring.profiles.active=" + profile,
                 "--spring.cloud.stream.instance-index=" + index,
                 "--orders.count=" + COUNT);
     }
 
     @Test
-    void aGroupSharesPartitionsKeepToOneInstanceAndWhatFailsIsDeadLettered() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
-                SpringProgram one = launch(node, "one", Examples.springStream(), "payment", 0);
+    void groupSharesMessagesPartitionsStickToOneInstanceAndFailuresAreDeadLettered() throws Exception {
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
+                SpringProgram one = launch(node, "one", ExamplePaths.springStream(), "payment", 0);
                 SpringProgram other =
-                        launch(node, "other", Examples.springStreamOlder(), "payment", 1)) {
+                        launch(node, "other", ExamplePaths.springStreamOlder(), "payment", 1)) {
             one.awaitReady();
             other.awaitReady();
             List<SpringProgram> instances = List.of(one, other);
-            try (SpringProgram order = launch(node, "order", Examples.springStream(), "order", 0)) {
-                order.awaitEnd();
-                assertThat(order.said("confirmed")).containsExactly("" + (COUNT + 2));
+            try (SpringProgram order = launch(node, "order", ExamplePaths.springStream(), "order", 0)) {
+                order.awaitExit();
+                assertThat(order.linesAfter("confirmed")).containsExactly("" + (COUNT + 2));
             }
             List<String> paid = new ArrayList<>(List.of("flaky"));
             for (int i = 1; i <= COUNT; i++) {
@@ -59,20 +59,20 @@ class SpringStreamTest {
                 instance.await(
                         "all shipped, buried and audited",
                         () ->
-                                SpringProgram.said(instances, "shipped").size() >= paid.size()
-                                        && !SpringProgram.said(instances, "dead").isEmpty()
-                                        && instance.said("audited").size() >= all.size());
-                assertThat(instance.said("paid")).as("its share of the group").isNotEmpty();
-                assertThat(instance.said("audited")).containsExactlyInAnyOrderElementsOf(all);
+                                SpringProgram.linesAfter(instances, "shipped").size() >= paid.size()
+                                        && !SpringProgram.linesAfter(instances, "dead").isEmpty()
+                                        && instance.linesAfter("audited").size() >= all.size());
+                assertThat(instance.linesAfter("paid")).as("its share of the group").isNotEmpty();
+                assertThat(instance.linesAfter("audited")).containsExactlyInAnyOrderElementsOf(all);
             }
-            assertThat(SpringProgram.said(instances, "paid"))
+            assertThat(SpringProgram.linesAfter(instances, "paid"))
                     .containsExactlyInAnyOrderElementsOf(paid);
 
             List<String> shipped = new ArrayList<>();
             Map<String, SpringProgram> owners = new HashMap<>();
             for (SpringProgram instance : instances) {
-                assertThat(instance.said("shipped")).as("its partition").isNotEmpty();
-                for (String line : instance.said("shipped")) {
+                assertThat(instance.linesAfter("shipped")).as("its partition").isNotEmpty();
+                for (String line : instance.linesAfter("shipped")) {
                     String[] words = line.split(" ");
                     shipped.add(words[0]);
                     assertThat(owners.putIfAbsent(words[1], instance))
@@ -82,9 +82,9 @@ class SpringStreamTest {
             }
             assertThat(shipped).containsExactlyInAnyOrderElementsOf(paid);
 
-            List<String> failed = SpringProgram.said(instances, "failed");
+            List<String> failed = SpringProgram.linesAfter(instances, "failed");
             assertThat(failed.stream().filter("poison"::equals)).hasSize(TRIES);
-            assertThat(SpringProgram.said(instances, "dead"))
+            assertThat(SpringProgram.linesAfter(instances, "dead"))
                     .singleElement()
                     .asString()
                     .contains("\"id\":\"poison\"")

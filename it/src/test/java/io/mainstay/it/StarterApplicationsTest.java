@@ -22,15 +22,15 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /// Applications of both lines of Spring Boot with our starter, beside a stock Eureka application.
 class StarterApplicationsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private DemoServiceProcess boot4(String name, NodeProcess node, String... more) {
         return DemoServiceProcess.launchStreaming(
                 JavaProcess.sameJava(),
-                Examples.demoServiceStreaming(),
-                folder,
+                ExamplePaths.demoServiceStreaming(),
+                directory,
                 name,
                 node.grpcPort(),
                 more);
@@ -39,8 +39,8 @@ class StarterApplicationsTest {
     private DemoServiceProcess boot3(String name, NodeProcess node) {
         return DemoServiceProcess.launchStreaming(
                 JavaProcess.sameJava(),
-                Examples.demoServiceStreamingOlder(),
-                folder,
+                ExamplePaths.demoServiceStreamingOlder(),
+                directory,
                 name,
                 node.grpcPort());
     }
@@ -50,28 +50,28 @@ class StarterApplicationsTest {
     }
 
     private static void awaitOrders(DemoServiceProcess order) {
-        Conditions.await("an order", SOON, () -> order(order, 1).status() == 200);
+        Conditions.await("an order", TIMEOUT, () -> order(order, 1).status() == 200);
     }
 
     /// Orders, one after the other, until it is closed; counts those that failed.
-    private static final class Orders implements AutoCloseable {
+    private static final class OrderLoad implements AutoCloseable {
         private final AtomicInteger done = new AtomicInteger();
         private final AtomicInteger failed = new AtomicInteger();
         private final AtomicReference<String> failure = new AtomicReference<>("");
         private final Thread thread;
         private volatile boolean ending;
 
-        Orders(DemoServiceProcess order) {
+        OrderLoad(DemoServiceProcess order) {
             thread = Thread.ofVirtual().start(() -> run(order));
         }
 
         private void run(DemoServiceProcess order) {
             for (int number = 0; !ending; number++) {
                 try {
-                    TestHttp.Response answer = order(order, number);
-                    if (answer.status() != 200) {
+                    TestHttp.Response response = order(order, number);
+                    if (response.status() != 200) {
                         failed.incrementAndGet();
-                        failure.set(answer.body());
+                        failure.set(response.body());
                     }
                 } catch (Exception e) {
                     failed.incrementAndGet();
@@ -84,7 +84,7 @@ class StarterApplicationsTest {
         /// Returns when `more` further orders were answered.
         void await(int more) {
             int target = done.get() + more;
-            Conditions.await(more + " orders", SOON, () -> done.get() >= target);
+            Conditions.await(more + " orders", TIMEOUT, () -> done.get() >= target);
         }
 
         @Override
@@ -96,16 +96,16 @@ class StarterApplicationsTest {
 
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
-    void bothLinesCallEachOtherThroughADrainAKillAndARestartOfTheNode() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
+    void bothBootVersionsCallEachOtherThroughADrainAKillAndARestartOfTheNode() throws Exception {
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 DemoServiceProcess inventory = boot4("inventory", node);
                 DemoServiceProcess payment = boot3("payment", node);
                 DemoServiceProcess otherPayment = boot3("payment", node);
                 DemoServiceProcess notification =
                         DemoServiceProcess.launch(
                                 JavaProcess.sameJava(),
-                                Examples.demoService(),
-                                folder,
+                                ExamplePaths.demoService(),
+                                directory,
                                 "notification",
                                 node.eurekaUrl());
                 DemoServiceProcess order = boot4("order", node)) {
@@ -114,17 +114,17 @@ class StarterApplicationsTest {
                 service.awaitStarted();
             }
             awaitOrders(order);
-            EurekaCalls calls = new EurekaCalls(node.eurekaUrl());
+            EurekaTestClient calls = new EurekaTestClient(node.eurekaUrl());
             assertThat(calls.ids())
                     .as("one registry, whatever a client speaks")
                     .containsExactlyInAnyOrderElementsOf(
                             all.stream().map(DemoServiceProcess::id).toList());
             Conditions.await(
                     "the Eureka application to see all",
-                    SOON,
+                    TIMEOUT,
                     () -> notification.visibleInstances().size() == all.size());
 
-            try (Orders orders = new Orders(order)) {
+            try (OrderLoad orders = new OrderLoad(order)) {
                 orders.await(20);
 
                 assertThat(otherPayment.process().terminate()).isTrue();
@@ -152,12 +152,12 @@ class StarterApplicationsTest {
                 otherInventory.awaitStarted();
                 Conditions.await(
                         "the new one to be seen",
-                        SOON,
+                        TIMEOUT,
                         () -> order.visibleInstances().contains(otherInventory.id()));
                 inventory.process().kill();
                 Conditions.await(
                         "the killed one to be gone",
-                        SOON,
+                        TIMEOUT,
                         () -> !order.visibleInstances().contains(inventory.id()));
                 assertThat(order(order, 1).body()).contains(otherInventory.id());
             }
@@ -168,7 +168,7 @@ class StarterApplicationsTest {
     void aGatewayAndFeignCallByName() throws Exception {
         int port = ReservedPorts.reserve();
         String url = "http://127.0.0.1:" + port;
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 DemoServiceProcess inventory = boot4("inventory", node);
                 JavaProcess gateway =
                         JavaProcess.start(
@@ -176,7 +176,7 @@ class StarterApplicationsTest {
                                         "gateway",
                                         JavaProcess.sameJava(),
                                         JavaProcess.quickStartFlags("128m"),
-                                        JavaProcess.classpathOf(Examples.gateway()),
+                                        JavaProcess.classpathOf(ExamplePaths.gateway()),
                                         "io.mainstay.example.gateway.Gateway",
                                         List.of(
                                                 "--server.port=" + port,
@@ -185,12 +185,12 @@ class StarterApplicationsTest {
                                                 "--mainstay.calls.node=" + node.httpUrl(),
                                                 "--mainstay.calls.refresh=200ms",
                                                 "--mainstay.calls.own-threads=true"),
-                                        folder.resolve("gateway.log")))) {
+                                        directory.resolve("gateway.log")))) {
             inventory.awaitStarted();
             for (String path : Set.of("/steps/1", "/feign/1")) {
                 Conditions.await(
                         "an answer at " + path,
-                        SOON,
+                        TIMEOUT,
                         () -> {
                             if (!gateway.isAlive()) {
                                 throw new AssertionError(gateway.log());
@@ -204,7 +204,7 @@ class StarterApplicationsTest {
                     .contains("\"mainstay\":{\"details\":{\"phase\":\"CONNECTED\"");
             assertThat(TestHttp.get(url + "/actuator/info").body())
                     .contains("\"inventory\":{\"instances\":1,\"up\":1,\"freshness\":\"LIVE\"");
-            CallsUnderARoute.seen(node, url);
+            RoutedCallsScenario.verify(node, url);
         }
     }
 }

@@ -16,43 +16,43 @@ import java.util.Set;
 
 /// Whole stock Spring Boot applications of the current Spring Cloud line beside one of an older line.
 class StockSpringApplicationTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private DemoServiceProcess launch(Path program, String name, NodeProcess node) {
-        return DemoServiceProcess.launch(JavaProcess.sameJava(), program, folder, name, node.eurekaUrl());
+        return DemoServiceProcess.launch(JavaProcess.sameJava(), program, directory, name, node.eurekaUrl());
     }
 
     private static void awaitBothSee(DemoServiceProcess one, DemoServiceProcess other) {
         Set<String> both = Set.of(one.id(), other.id());
         for (DemoServiceProcess client : Set.of(one, other)) {
-            Conditions.await(client.id() + " to see both", SOON, () -> client.visibleInstances().equals(both));
+            Conditions.await(client.id() + " to see both", TIMEOUT, () -> client.visibleInstances().equals(both));
         }
     }
 
     @Test
-    void twoApplicationsSeeEachOtherAndARestartOfTheNodeTakesNothingFromThem() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
-                DemoServiceProcess inventory = launch(Examples.demoService(), "inventory", node);
-                DemoServiceProcess payment = launch(Examples.demoServiceOlder(), "payment", node)) {
+    void twoApplicationsSeeEachOtherAcrossANodeRestart() throws Exception {
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
+                DemoServiceProcess inventory = launch(ExamplePaths.demoService(), "inventory", node);
+                DemoServiceProcess payment = launch(ExamplePaths.demoServiceOlder(), "payment", node)) {
             inventory.awaitStarted();
             payment.awaitStarted();
             awaitBothSee(inventory, payment);
 
-            EurekaCalls calls = new EurekaCalls(node.eurekaUrl());
+            EurekaTestClient calls = new EurekaTestClient(node.eurekaUrl());
             long restartMs = System.currentTimeMillis();
             node.kill();
             node.restart();
             assertThat(calls.ids()).containsExactlyInAnyOrder(inventory.id(), payment.id());
 
             // An instance that comes afterwards proves that both fetch from the restarted node.
-            try (DemoServiceProcess notification = launch(Examples.demoService(), "notification", node)) {
+            try (DemoServiceProcess notification = launch(ExamplePaths.demoService(), "notification", node)) {
                 notification.awaitStarted();
                 for (DemoServiceProcess client : Set.of(inventory, payment)) {
                     Conditions.await(
                             client.id() + " to see an instance that came after the restart",
-                            SOON,
+                            TIMEOUT,
                             () -> client.visibleInstances().contains(notification.id()));
                     assertThat(client.discoveryEvents())
                             .as("nothing vanished for %s", client.id())

@@ -23,29 +23,29 @@ import java.util.concurrent.TimeUnit;
 
 /// The Java client over TLS on a node with users.
 class StreamingClientAccessTest {
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void onlyWhoIsKnownGetsInAndWhoIsRemovedIsPutOut() throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder.resolve("tls"), "EC");
-        Program program = new Program(folder);
+    void onlyKnownUsersConnectAndRemovedUsersAreDisconnected() throws Exception {
+        TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), "EC");
+        CliRunner program = new CliRunner(directory);
         try (NodeProcess node =
                 NodeProcess.start(
-                        folder.resolve("node"),
+                        directory.resolve("node"),
                         "tls.certificate=" + certificate.certificate(),
                         "tls.key=" + certificate.key())) {
             Map<String, String> env = new HashMap<>();
             env.put("MAINSTAY_SERVER", node.httpUrl());
             env.put("MAINSTAY_CA", certificate.certificate().toString());
-            Program.Ended first = program.run(env, "user", "add", "root");
+            CliRunner.Result first = program.run(env, "user", "add", "root");
             assertThat(first.exitCode()).as(first.err()).isZero();
             env.put("MAINSTAY_USER", "root");
-            env.put("MAINSTAY_PASSWORD", first.after("Password, shown this once:"));
-            Program.Ended shop = program.run(env, "user", "add", "shop", "--role", "service");
+            env.put("MAINSTAY_PASSWORD", first.valueAfter("Password, shown this once:"));
+            CliRunner.Result shop = program.run(env, "user", "add", "shop", "--role", "service");
             assertThat(shop.exitCode()).as(shop.err()).isZero();
-            Credentials right = Credentials.basic("shop", shop.after("Password, shown this once:"));
+            Credentials right = Credentials.basic("shop", shop.valueAfter("Password, shown this once:"));
 
             ClientOptions.Builder options =
                     ClientOptions.builder()
@@ -63,23 +63,23 @@ class StreamingClientAccessTest {
                 known.register(Instance.of("orders", "o", "127.0.0.1", 1).build())
                         .acknowledged()
                         .get(60, TimeUnit.SECONDS);
-                refused(nobody, "This node has users");
-                refused(wrong, "This node has users");
-                await().atMost(LONG)
+                assertRejected(nobody, "This node has users");
+                assertRejected(wrong, "This node has users");
+                await().atMost(TIMEOUT)
                         .until(() -> untrusting.state().problem().contains("certification path"));
 
-                Program.Ended removed = program.run(env, "user", "remove", "shop", "--yes");
+                CliRunner.Result removed = program.run(env, "user", "remove", "shop", "--yes");
                 assertThat(removed.exitCode()).as(removed.err()).isZero();
-                refused(known, "");
+                assertRejected(known, "");
             }
         }
     }
 
-    private static void refused(MainstayClient client, String sentence) {
-        await().atMost(LONG)
+    private static void assertRejected(MainstayClient client, String message) {
+        await().atMost(TIMEOUT)
                 .until(
                         () ->
                                 client.state().phase() == Phase.REFUSED
-                                        && client.state().problem().contains(sentence));
+                                        && client.state().problem().contains(message));
     }
 }

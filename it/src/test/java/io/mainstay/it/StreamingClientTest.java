@@ -31,13 +31,13 @@ import java.util.concurrent.TimeUnit;
 
 /// The Java client against a node in another process, and what happens to processes and networks.
 class StreamingClientTest {
-    private static final Duration LONG = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int HISTORIES = Boolean.getBoolean("mainstay.long") ? 6 : 2;
 
     @TempDir static Path home;
     private static NodeProcess node;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @BeforeAll
     static void start() {
@@ -63,7 +63,7 @@ class StreamingClientTest {
         return Instance.of(service, id, "127.0.0.1", 8080).metadata("version", "1").build();
     }
 
-    private static void done(Registration registration) throws Exception {
+    private static void awaitAcknowledged(Registration registration) throws Exception {
         registration.acknowledged().get(60, TimeUnit.SECONDS);
     }
 
@@ -75,45 +75,45 @@ class StreamingClientTest {
                                 JavaProcess.sameJava(),
                                 List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
                                 System.getProperty("java.class.path"),
-                                ClientProgram.class.getName(),
+                                RegistryClientProgram.class.getName(),
                                 List.of(
                                         String.valueOf(node.grpcPort()),
                                         service,
                                         id,
                                         String.valueOf(leaseMs)),
-                                folder.resolve(id + ".log")));
-        await().atMost(LONG).until(() -> started.log().contains("registered"));
+                                directory.resolve(id + ".log")));
+        await().atMost(TIMEOUT).until(() -> started.log().contains("registered"));
         return started;
     }
 
     @Test
-    void whatOneRegistersTheOtherSees() throws Exception {
+    void oneClientSeesAnotherClientsRegistration() throws Exception {
         try (MainstayClient owner = connect(node.grpcPort());
                 MainstayClient reader = connect(node.grpcPort())) {
-            WatchedViews views = new WatchedViews(reader, "seen");
+            RecordingSubscription views = new RecordingSubscription(reader, "seen");
             Registration one = owner.register(instance("seen", "a"));
-            done(one);
-            done(owner.register(instance("seen", "b")));
+            awaitAcknowledged(one);
+            awaitAcknowledged(owner.register(instance("seen", "b")));
             views.await(Set.of("a", "b"));
             assertThat(views.view().instances().get(0).metadata()).containsEntry("version", "1");
             one.status(InstanceStatus.OUT_OF_SERVICE).get(60, TimeUnit.SECONDS);
-            await().atMost(LONG).until(() -> views.view().up().size() == 1);
+            await().atMost(TIMEOUT).until(() -> views.view().up().size() == 1);
             assertThat(reader.services().get(60, TimeUnit.SECONDS)).contains("seen");
             one.cancel().get(60, TimeUnit.SECONDS);
             views.await(Set.of("b"));
             owner.close();
             views.await(Set.of());
-            assertThat(views.wrong()).isEmpty();
+            assertThat(views.violations()).isEmpty();
         }
     }
 
     @Test
-    void subscribersOfOneServiceMayWantDifferentParts() throws Exception {
+    void subscribersOfOneServiceMaySelectDifferentInstances() throws Exception {
         try (MainstayClient client = connect(node.grpcPort())) {
-            done(
+            awaitAcknowledged(
                     client.register(
                             Instance.of("parts", "east", "127.0.0.1", 1).zone("east").build()));
-            done(
+            awaitAcknowledged(
                     client.register(
                             Instance.of("parts", "west", "127.0.0.1", 2)
                                     .zone("west")
@@ -121,17 +121,17 @@ class StreamingClientTest {
                                     .build()));
             var east = client.subscribe("parts", Selector.zone("east"));
             var gold = client.subscribe("parts", Selector.label("tier", "gold"));
-            await().atMost(LONG).until(() -> WatchedViews.ids(east.view()).equals(Set.of("east")));
-            await().atMost(LONG).until(() -> WatchedViews.ids(gold.view()).equals(Set.of("west")));
+            await().atMost(TIMEOUT).until(() -> RecordingSubscription.ids(east.view()).equals(Set.of("east")));
+            await().atMost(TIMEOUT).until(() -> RecordingSubscription.ids(gold.view()).equals(Set.of("west")));
         }
     }
 
     @Test
-    void aKilledClientIsGoneAndATerminatedOneSaysGoodbye() {
+    void killedClientExpiresAndTerminatedClientDeregisters() {
         try (MainstayClient reader = connect(node.grpcPort());
                 JavaProcess killed = program("ends", "killed", 5_000);
                 JavaProcess ended = program("ends", "ended", 5_000)) {
-            WatchedViews views = new WatchedViews(reader, "ends");
+            RecordingSubscription views = new RecordingSubscription(reader, "ends");
             views.await(Set.of("ended", "killed"));
             killed.kill();
             views.await(Set.of("ended"));
@@ -141,43 +141,43 @@ class StreamingClientTest {
     }
 
     @Test
-    void aShortSleepCostsNothingAndALongOneIsMendedByTheSleeperItself() throws Exception {
+    void shortPauseKeepsTheRegistrationAndClientReregistersAfterALongOne() throws Exception {
         try (MainstayClient reader = connect(node.grpcPort());
                 JavaProcess sleeper = program("sleeps", "sleeper", 15_000)) {
-            WatchedViews views = new WatchedViews(reader, "sleeps");
+            RecordingSubscription views = new RecordingSubscription(reader, "sleeps");
             views.await(Set.of("sleeper"));
-            views.forget();
+            views.clearSeen();
             sleeper.pause();
             await("nobody sees it go for 3 s")
                     .during(Duration.ofSeconds(3))
-                    .atMost(LONG)
+                    .atMost(TIMEOUT)
                     .until(() -> !views.seen().contains(Set.of()));
             sleeper.resume();
-            await().atMost(LONG).until(() -> sleeper.log().contains("pause "));
+            await().atMost(TIMEOUT).until(() -> sleeper.log().contains("pause "));
             assertThat(views.seen()).doesNotContain(Set.of());
 
             sleeper.pause();
             views.await(Set.of());
             await("it stays away while it sleeps")
                     .during(Duration.ofSeconds(4))
-                    .atMost(LONG)
-                    .until(() -> WatchedViews.ids(views.view()).isEmpty());
+                    .atMost(TIMEOUT)
+                    .until(() -> RecordingSubscription.ids(views.view()).isEmpty());
             sleeper.resume();
             views.await(Set.of("sleeper"));
         }
     }
 
     @Test
-    void aCutConnectionIsNoFlapAndAHalfOpenOneIsFound() throws Exception {
+    void droppedConnectionCausesNoFlapAndHalfOpenConnectionIsDetected() throws Exception {
         try (FaultProxy proxy = FaultProxy.open(node.grpcPort());
                 MainstayClient owner =
                         MainstayClient.connect(
                                 options(proxy.port()).grace(Duration.ofSeconds(30)).build());
                 MainstayClient reader = connect(node.grpcPort())) {
-            WatchedViews views = new WatchedViews(reader, "cut");
-            done(owner.register(instance("cut", "a")));
+            RecordingSubscription views = new RecordingSubscription(reader, "cut");
+            awaitAcknowledged(owner.register(instance("cut", "a")));
             views.await(Set.of("a"));
-            views.forget();
+            views.clearSeen();
             for (int round = 1; round <= 5; round++) {
                 if (round % 2 == 0) {
                     proxy.closeConnections();
@@ -185,7 +185,7 @@ class StreamingClientTest {
                     proxy.resetConnections();
                 }
                 long wanted = round + 1;
-                await().atMost(LONG)
+                await().atMost(TIMEOUT)
                         .until(
                                 () ->
                                         owner.state().connected()
@@ -194,78 +194,78 @@ class StreamingClientTest {
             assertThat(views.seen()).as("nobody was told").isEmpty();
 
             proxy.halfOpen();
-            await().atMost(LONG).until(() -> !owner.state().connected());
+            await().atMost(TIMEOUT).until(() -> !owner.state().connected());
             views.await(Set.of());
             proxy.heal();
             views.await(Set.of("a"));
-            assertThat(views.wrong()).isEmpty();
+            assertThat(views.violations()).isEmpty();
         }
     }
 
     @Test
-    void noViewIsEmptyBecauseTheNodeStartsAgain() throws Exception {
+    void nodeRestartEmptiesNoView() throws Exception {
         try (MainstayClient owner = connect(node.grpcPort());
                 MainstayClient reader = connect(node.grpcPort())) {
-            WatchedViews views = new WatchedViews(reader, "again");
+            RecordingSubscription views = new RecordingSubscription(reader, "again");
             Set<String> all = new TreeSet<>();
             for (int i = 0; i < 20; i++) {
-                done(owner.register(instance("again", "i" + i)));
+                awaitAcknowledged(owner.register(instance("again", "i" + i)));
                 all.add("i" + i);
             }
             views.await(all);
-            views.forget();
+            views.clearSeen();
             node.kill();
-            await().atMost(LONG).until(() -> views.view().freshness() == Freshness.STALE);
-            assertThat(WatchedViews.ids(views.view())).isEqualTo(all);
+            await().atMost(TIMEOUT).until(() -> views.view().freshness() == Freshness.STALE);
+            assertThat(RecordingSubscription.ids(views.view())).isEqualTo(all);
             node.restart();
             views.await(all);
             assertThat(views.seen()).containsOnly(all);
             Registration late = owner.register(instance("again", "late"));
-            done(late);
+            awaitAcknowledged(late);
             all.add("late");
             views.await(all);
-            assertThat(views.wrong()).isEmpty();
+            assertThat(views.violations()).isEmpty();
         }
     }
 
     @Test
-    void aClientThatStartsWithoutANodeKnowsWhatItsPredecessorKnew() throws Exception {
+    void clientThatStartsWithoutANodeUsesTheCachedViews() throws Exception {
         try (FaultProxy proxy = FaultProxy.open(node.grpcPort());
                 MainstayClient owner = connect(node.grpcPort())) {
-            done(owner.register(instance("cached", "a")));
-            Path cache = folder.resolve("cache");
+            awaitAcknowledged(owner.register(instance("cached", "a")));
+            Path cache = directory.resolve("cache");
             try (MainstayClient first =
                     MainstayClient.connect(options(proxy.port()).cacheDirectory(cache).build())) {
-                new WatchedViews(first, "cached").await(Set.of("a"));
+                new RecordingSubscription(first, "cached").await(Set.of("a"));
             }
             proxy.refuseConnections();
             try (MainstayClient second =
                     MainstayClient.connect(options(proxy.port()).cacheDirectory(cache).build())) {
                 var views = second.subscribe("cached");
-                assertThat(views.awaitKnown(LONG).freshness()).isEqualTo(Freshness.STALE);
-                assertThat(WatchedViews.ids(views.view())).containsExactly("a");
-                done(owner.register(instance("cached", "b")));
+                assertThat(views.awaitKnown(TIMEOUT).freshness()).isEqualTo(Freshness.STALE);
+                assertThat(RecordingSubscription.ids(views.view())).containsExactly("a");
+                awaitAcknowledged(owner.register(instance("cached", "b")));
                 proxy.acceptConnections();
-                await().atMost(LONG)
+                await().atMost(TIMEOUT)
                         .until(
                                 () ->
                                         views.view().live()
-                                                && WatchedViews.ids(views.view())
+                                                && RecordingSubscription.ids(views.view())
                                                         .equals(Set.of("a", "b")));
             }
         }
     }
 
     @Test
-    void aSlowReaderHurtsNobodyAndEndsWithTheSameView() throws Exception {
+    void slowReaderAffectsNoOtherClientAndConverges() throws Exception {
         try (FaultProxy proxy = FaultProxy.open(node.grpcPort());
                 MainstayClient owner = connect(node.grpcPort());
                 MainstayClient slow = connect(proxy.port());
                 MainstayClient fast = connect(node.grpcPort())) {
-            WatchedViews slowViews = new WatchedViews(slow, "slow");
-            WatchedViews fastViews = new WatchedViews(fast, "slow");
+            RecordingSubscription slowViews = new RecordingSubscription(slow, "slow");
+            RecordingSubscription fastViews = new RecordingSubscription(fast, "slow");
             Registration first = owner.register(instance("slow", "first"));
-            done(first);
+            awaitAcknowledged(first);
             slowViews.await(Set.of("first"));
             proxy.stall();
             Set<String> all = new TreeSet<>(Set.of("first"));
@@ -273,15 +273,15 @@ class StreamingClientTest {
             for (int i = 0; i < 300; i++) {
                 Instance large =
                         Instance.of("slow", "i" + i, "127.0.0.1", 1).metadata("text", text).build();
-                done(owner.register(large));
+                awaitAcknowledged(owner.register(large));
                 all.add("i" + i);
             }
             fastViews.await(all);
-            assertThat(WatchedViews.ids(slowViews.view())).hasSizeLessThan(all.size());
+            assertThat(RecordingSubscription.ids(slowViews.view())).hasSizeLessThan(all.size());
             proxy.resume();
             slowViews.await(all);
             assertThat(slowViews.seen().size()).isLessThanOrEqualTo(fastViews.seen().size());
-            assertThat(slowViews.wrong()).isEmpty();
+            assertThat(slowViews.violations()).isEmpty();
         }
     }
 
@@ -300,8 +300,8 @@ class StreamingClientTest {
                 MainstayClient owner = connect(ownersProxy.port());
                 MainstayClient reader = connect(readersProxy.port());
                 MainstayClient witness = connect(node.grpcPort())) {
-            WatchedViews views = new WatchedViews(reader, service);
-            WatchedViews truth = new WatchedViews(witness, service);
+            RecordingSubscription views = new RecordingSubscription(reader, service);
+            RecordingSubscription truth = new RecordingSubscription(witness, service);
             Map<String, Registration> registered = new HashMap<>();
             for (int step = 0; step < 80; step++) {
                 String id = "i" + random.nextInt(12);
@@ -323,20 +323,20 @@ class StreamingClientTest {
                                                     .build()));
                 }
                 if (random.nextInt(6) == 0) {
-                    await().atMost(LONG).until(() -> reader.state().connected());
+                    await().atMost(TIMEOUT).until(() -> reader.state().connected());
                 }
             }
             Set<String> wanted = new TreeSet<>(registered.keySet());
             truth.await(wanted);
             views.await(wanted);
             await("seed " + seed)
-                    .atMost(LONG)
+                    .atMost(TIMEOUT)
                     .until(() -> views.view().instances().equals(truth.view().instances()));
             for (Instance one : views.view().instances()) {
                 assertThat(one.port())
                         .isEqualTo(registered.get(one.instanceId()).instance().port());
             }
-            assertThat(views.wrong()).as("seed " + seed).isEmpty();
+            assertThat(views.violations()).as("seed " + seed).isEmpty();
         }
     }
 }

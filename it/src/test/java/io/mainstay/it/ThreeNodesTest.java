@@ -20,17 +20,17 @@ import java.util.regex.Pattern;
 
 /// Somebody's one node becomes three by the lines that it prints, and then any of them may go.
 class ThreeNodesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int LEASE_SECONDS = 3_600;
     private static final Pattern LINE =
             Pattern.compile("mainstay start --join (127\\.0\\.0\\.1:\\d+) --token ([\\w-]+)");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         nodes.forEach(NodeProcess::close);
     }
 
@@ -38,70 +38,70 @@ class ThreeNodesTest {
         List<String> settings = new ArrayList<>(List.of(more));
         settings.add("node.id=" + name);
         settings.add("peer.port=" + ReservedPorts.reserve());
-        nodes.add(NodeProcess.start(folder.resolve(name), settings.toArray(String[]::new)));
+        nodes.add(NodeProcess.start(directory.resolve(name), settings.toArray(String[]::new)));
         return nodes.getLast();
     }
 
-    private Program.Ended ask(NodeProcess node, String... command) throws Exception {
-        return new Program(folder).run(Map.of("MAINSTAY_SERVER", node.httpUrl()), command);
+    private CliRunner.Result runCli(NodeProcess node, String... command) throws Exception {
+        return new CliRunner(directory).run(Map.of("MAINSTAY_SERVER", node.httpUrl()), command);
     }
 
-    private static EurekaCalls eureka(NodeProcess node) {
-        return new EurekaCalls(node.eurekaUrl());
+    private static EurekaTestClient eureka(NodeProcess node) {
+        return new EurekaTestClient(node.eurekaUrl());
     }
 
-    private static void awaitShown(NodeProcess node, String... ids) {
+    private static void awaitRegistered(NodeProcess node, String... ids) {
         Conditions.await(
                 String.join(", ", ids),
-                PATIENCE,
+                TIMEOUT,
                 () -> eureka(node).ids().containsAll(List.of(ids)));
     }
 
     private NodeProcess join(NodeProcess member, String name) throws Exception {
-        Program.Ended invited = ask(member, "cluster", "invite", "--address", "127.0.0.1");
+        CliRunner.Result invited = runCli(member, "cluster", "invite", "--address", "127.0.0.1");
         Matcher line = LINE.matcher(invited.out());
         assertThat(line.find()).as(invited.toString()).isTrue();
         return start(name, "cluster.join=" + line.group(1), "cluster.token=" + line.group(2));
     }
 
     @Test
-    void aNodeIsJoinedByTheLinesThatItPrintsAndAnyMayGo() throws Exception {
+    void nodesJoinWithThePrintedCommandsAndAnyOneMayFail() throws Exception {
         NodeProcess one = start("one");
         assertThat(eureka(one).register("ORDERS", "before", LEASE_SECONDS)).isEqualTo(204);
-        assertThat(ask(one, "cluster", "may-stop", "one").exitCode()).isEqualTo(1);
+        assertThat(runCli(one, "cluster", "may-stop", "one").exitCode()).isEqualTo(1);
 
         NodeProcess two = join(one, "two");
-        awaitShown(two, "before");
+        awaitRegistered(two, "before");
         NodeProcess three = join(one, "three");
-        awaitShown(three, "before");
+        awaitRegistered(three, "before");
         assertThat(eureka(three).register("ORDERS", "at-three", LEASE_SECONDS)).isEqualTo(204);
-        awaitShown(one, "before", "at-three");
+        awaitRegistered(one, "before", "at-three");
         Conditions.await(
                 "three voters",
-                PATIENCE,
-                () -> ask(two, "cluster", "status").out().startsWith("Any one node may be lost"));
+                TIMEOUT,
+                () -> runCli(two, "cluster", "status").out().startsWith("Any one node may be lost"));
         Conditions.await(
                 "replicas that have caught up",
-                PATIENCE,
-                () -> ask(two, "cluster", "may-stop", "one").exitCode() == 0);
+                TIMEOUT,
+                () -> runCli(two, "cluster", "may-stop", "one").exitCode() == 0);
 
         one.kill();
         Conditions.await(
                 "a registration without the first node",
-                PATIENCE,
+                TIMEOUT,
                 () -> eureka(two).register("ORDERS", "without-one", LEASE_SECONDS) == 204);
-        awaitShown(three, "before", "at-three", "without-one");
-        assertThat(ask(three, "cluster", "may-stop", "two").out()).contains("one is away");
+        awaitRegistered(three, "before", "at-three", "without-one");
+        assertThat(runCli(three, "cluster", "may-stop", "two").out()).contains("one is away");
         Conditions.await(
                 "word of the node that is away",
-                PATIENCE,
-                () -> ask(three, "status").out().contains("Node one does not answer"));
+                TIMEOUT,
+                () -> runCli(three, "status").out().contains("Node one does not answer"));
 
         one.restart();
-        awaitShown(one, "before", "at-three", "without-one");
+        awaitRegistered(one, "before", "at-three", "without-one");
         // The line with which it joined is a plain start from then on.
         assertThat(two.terminate()).isTrue();
         two.restart();
-        awaitShown(two, "before", "at-three", "without-one");
+        awaitRegistered(two, "before", "at-three", "without-one");
     }
 }

@@ -20,13 +20,13 @@ import java.util.Set;
 
 /// TLS on both ports by two keys, and clients that trust a CA of their own.
 class TlsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private NodeProcess start(TestCertificate certificate) {
         return NodeProcess.start(
-                folder.resolve("node"),
+                directory.resolve("node"),
                 "tls.certificate=" + certificate.certificate(),
                 "tls.key=" + certificate.key());
     }
@@ -34,12 +34,12 @@ class TlsTest {
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC"})
     void commandsTrustTheCaTheyAreGivenAndNoOther(String algorithm) throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder.resolve("tls"), algorithm);
-        Program program = new Program(folder);
+        TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), algorithm);
+        CliRunner program = new CliRunner(directory);
         try (NodeProcess node = start(certificate)) {
             assertThat(node.httpUrl()).startsWith("https://");
             String ca = certificate.certificate().toString();
-            Program.Ended trusted =
+            CliRunner.Result trusted =
                     program.run(Map.of(), "status", "--server", node.httpUrl(), "--ca", ca);
             assertThat(trusted.exitCode()).as(trusted.err()).isZero();
             assertThat(
@@ -50,10 +50,10 @@ class TlsTest {
                                             node.httpUrl())
                                     .exitCode())
                     .isZero();
-            Program.Ended untrusted = program.run(Map.of(), "status", "--server", node.httpUrl());
+            CliRunner.Result untrusted = program.run(Map.of(), "status", "--server", node.httpUrl());
             assertThat(untrusted.exitCode()).isEqualTo(3);
             assertThat(untrusted.err()).contains("cannot be trusted").contains("--ca");
-            Program.Ended plain =
+            CliRunner.Result plain =
                     program.run(
                             Map.of(),
                             "status",
@@ -65,13 +65,13 @@ class TlsTest {
 
     @Test
     void aStockApplicationRegistersOverTls() throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder.resolve("tls"), "RSA");
+        TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), "RSA");
         try (NodeProcess node = start(certificate);
                 DemoServiceProcess inventory =
                         DemoServiceProcess.launch(
                                 JavaProcess.sameJava(),
-                                Examples.demoService(),
-                                folder,
+                                ExamplePaths.demoService(),
+                                directory,
                                 "inventory",
                                 node.eurekaUrl(),
                                 "--eureka.client.tls.enabled=true",
@@ -82,22 +82,22 @@ class TlsTest {
             inventory.awaitStarted();
             Conditions.await(
                     "the application to see itself",
-                    SOON,
+                    TIMEOUT,
                     () -> inventory.visibleInstances().equals(Set.of(inventory.id())));
         }
     }
 
     @Test
     void aFileThatIsMissingIsNamed() throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder.resolve("tls"), "EC");
-        Path missing = folder.resolve("missing.pem");
-        Program.Ended ended =
-                new Program(folder)
+        TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), "EC");
+        Path missing = directory.resolve("missing.pem");
+        CliRunner.Result ended =
+                new CliRunner(directory)
                         .run(
                                 Map.of(),
                                 "start",
                                 "--data",
-                                folder.resolve("data").toString(),
+                                directory.resolve("data").toString(),
                                 "-X",
                                 "tls.certificate=" + certificate.certificate(),
                                 "-X",

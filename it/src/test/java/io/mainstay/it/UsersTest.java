@@ -22,10 +22,10 @@ import java.util.Set;
 
 /// A real node with users: commands, stock clients, restarts and kills.
 class UsersTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 50 : 2;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static String basic(String user, String password) {
         return "Basic "
@@ -39,16 +39,16 @@ class UsersTest {
     }
 
     @Test
-    void theFirstUserIsAddedOnARunningNodeAndAllUsersAreThereAfterARestart() throws Exception {
-        Program program = new Program(folder);
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"))) {
+    void firstUserIsAddedOnARunningNodeAndAllUsersSurviveARestart() throws Exception {
+        CliRunner program = new CliRunner(directory);
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"))) {
             String overview = node.httpUrl() + "/api/v1/overview";
             Map<String, String> env = Map.of("MAINSTAY_SERVER", node.httpUrl());
             assertThat(TestHttp.get(overview).status()).isEqualTo(200);
 
-            Program.Ended first = program.run(env, "user", "add", "root");
+            CliRunner.Result first = program.run(env, "user", "add", "root");
             assertThat(first.exitCode()).as(first.err()).isZero();
-            String password = first.after("Password, shown this once:");
+            String password = first.valueAfter("Password, shown this once:");
             assertThat(TestHttp.get(overview).status()).isEqualTo(401);
             assertThat(TestHttp.get(node.eurekaUrl() + "apps/").status()).isEqualTo(401);
             assertThat(program.run(env, "user", "list").exitCode()).isEqualTo(4);
@@ -61,8 +61,8 @@ class UsersTest {
                             "root",
                             "MAINSTAY_PASSWORD",
                             password);
-            Program.Ended token = program.run(root, "user", "token", "add", "root", "ci");
-            String bearer = "Bearer " + token.after("Token, shown this once:");
+            CliRunner.Result token = program.run(root, "user", "token", "add", "root", "ci");
+            String bearer = "Bearer " + token.valueAfter("Token, shown this once:");
             assertThat(status(overview, bearer)).isEqualTo(200);
             assertThat(program.run(root, "user", "add", "ann", "--role", "viewer").exitCode())
                     .isZero();
@@ -84,7 +84,7 @@ class UsersTest {
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void stockClientsSeeWhatTheCredentialsOfTheirUrlAllowAndARestartKeepsThat() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"))) {
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"))) {
             String root = basic("root", "root password");
             String users = node.httpUrl() + "/api/v1/users/";
             TestHttp.call("PUT", users + "root", "{\"password\":\"root password\"}");
@@ -101,14 +101,14 @@ class UsersTest {
                 for (DemoServiceProcess one : List.of(inventory, payment, thief, stranger)) {
                     one.awaitStarted();
                 }
-                eachSeesItsOwn(inventory, payment);
+                assertEachSeesOnlyItsNamespace(inventory, payment);
                 Conditions.await(
                         "the client with a wrong password to be refused",
-                        SOON,
+                        TIMEOUT,
                         () -> thief.process().log().contains("401"));
                 Conditions.await(
                         "the user of another namespace to be refused",
-                        SOON,
+                        TIMEOUT,
                         () -> stranger.process().log().contains("403"));
                 assertThat(thief.visibleInstances()).isEmpty();
                 assertThat(stranger.visibleInstances()).isEmpty();
@@ -124,7 +124,7 @@ class UsersTest {
                     String service = node.httpUrl() + "/api/v1/registry/services/" + path;
                     Conditions.await(
                             "a beat after the restart for " + path,
-                            SOON,
+                            TIMEOUT,
                             () ->
                                     TestHttp.call(
                                                     "GET",
@@ -145,7 +145,7 @@ class UsersTest {
                             .isEqualTo(404);
                 }
                 assertThat(status(apps, basic("team-b", "team-b-password"))).isEqualTo(403);
-                eachSeesItsOwn(inventory, payment);
+                assertEachSeesOnlyItsNamespace(inventory, payment);
                 assertThat(node.process().log()).doesNotContain("shop-password", "team-a-password");
             }
         }
@@ -163,10 +163,10 @@ class UsersTest {
                 .status();
     }
 
-    private static void eachSeesItsOwn(DemoServiceProcess inventory, DemoServiceProcess payment) {
+    private static void assertEachSeesOnlyItsNamespace(DemoServiceProcess inventory, DemoServiceProcess payment) {
         Conditions.await(
                 "each client to see itself and nobody else",
-                SOON,
+                TIMEOUT,
                 () ->
                         inventory.visibleInstances().equals(Set.of(inventory.id()))
                                 && payment.visibleInstances().equals(Set.of(payment.id())));
@@ -179,18 +179,18 @@ class UsersTest {
 
     private DemoServiceProcess launch(String eurekaUrl, String name) {
         return DemoServiceProcess.launch(
-                JavaProcess.sameJava(), Examples.demoService(), folder, name, eurekaUrl);
+                JavaProcess.sameJava(), ExamplePaths.demoService(), directory, name, eurekaUrl);
     }
 
     @Test
     void anAcknowledgedUserSurvivesAKill() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"))) {
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"))) {
             String users = node.httpUrl() + "/api/v1/users/";
             String root = basic("root", "password of u0");
             for (int round = 0; round < ROUNDS; round++) {
                 String name = round == 0 ? "root" : "u" + round;
                 String body = "{\"role\":\"ADMIN\",\"password\":\"password of u" + round + "\"}";
-                int answer =
+                int response =
                         TestHttp.call(
                                         "PUT",
                                         users + name,
@@ -200,7 +200,7 @@ class UsersTest {
                                         root)
                                 .status();
                 node.kill();
-                assertThat(answer).isEqualTo(201);
+                assertThat(response).isEqualTo(201);
                 node.restart();
                 String credentials = basic(name, "password of u" + round);
                 assertThat(status(users + name, credentials)).as(name).isEqualTo(200);
@@ -210,11 +210,11 @@ class UsersTest {
     }
 
     @Test
-    void aNodeThatOthersCanReachStartsWithUsersOnly() throws Exception {
-        Program program = new Program(folder);
-        Path home = folder.resolve("node");
+    void externallyReachableNodeStartsOnlyWithUsers() throws Exception {
+        CliRunner program = new CliRunner(directory);
+        Path home = directory.resolve("node");
         String data = home.resolve("data").toString();
-        Program.Ended refused =
+        CliRunner.Result refused =
                 program.run(
                         Map.of(),
                         "start",
@@ -247,9 +247,9 @@ class UsersTest {
                 .contains("mainstay: bind is 0.0.0.0")
                 .contains("type 'mainstay user init --data " + data + "'");
 
-        Program.Ended made = program.run(Map.of(), "user", "init", "--data", data);
+        CliRunner.Result made = program.run(Map.of(), "user", "init", "--data", data);
         assertThat(made.exitCode()).as(made.err()).isZero();
-        String password = made.after("Password, shown this once:");
+        String password = made.valueAfter("Password, shown this once:");
         assertThat(program.run(Map.of(), "user", "init", "--data", data).exitCode()).isEqualTo(6);
         assertThat(program.run(Map.of(), "user", "init", "--if-none", "--data", data).exitCode())
                 .isZero();
@@ -281,13 +281,13 @@ class UsersTest {
                     .isEqualTo(409);
             assertThat(node.process().log()).contains("clear text").doesNotContain(password);
 
-            Program.Ended running =
+            CliRunner.Result running =
                     program.run(Map.of(), "user", "init", "--reset", "--data", data);
             assertThat(running.err()).contains("another node runs on the data directory");
         }
         // Whoever owns the directory gets in again.
         String given = "a password of my own";
-        Program.Ended reset =
+        CliRunner.Result reset =
                 program.run(
                         Map.of("MAINSTAY_NEW_PASSWORD", given),
                         "user",

@@ -29,7 +29,7 @@ final class OciImageWriter {
     private final List<Map<String, Object>> layers = new ArrayList<>();
     private final List<String> diffIds = new ArrayList<>();
 
-    /// @param folder is made
+    /// @param directory is made
     OciImageWriter(Path directory) throws IOException {
         this.directory = directory;
         this.blobs = Files.createDirectories(directory.resolve("blobs/sha256"));
@@ -54,7 +54,8 @@ final class OciImageWriter {
     /// Writes what describes the layers.
     ///
     /// @param name by which tools find the image in the folder
-    /// @param run what the image starts, by the names of the specification: `User`, `Cmd`, …
+    /// @param runtimeConfig what the image starts, by the names of the specification: `User`,
+    ///     `Cmd`, …
     void finish(String name, String architecture, Map<String, Object> runtimeConfig) throws IOException {
         Map<String, Object> config = new LinkedHashMap<>();
         config.put("created", TarWriter.MODIFIED_TIME.toString());

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
-/// Writes a [FileTree] as a tar archive. The same files give the same bytes.
+/// Writes a [PackageFileTree] as a tar archive. The same files give the same bytes.
 final class TarWriter {
 
     /// Of every file: start caches are taken only beside jars of the time that they were made with.

@@ -12,7 +12,7 @@ public record OperatorFile(Path path) {
 
     /// Its content.
     ///
-    /// @throws IOException if it is absent, cannot be read, or is larger than `mostBytes`
+    /// @throws IOException if it is absent, cannot be read, or is larger than `maxBytes`
     public byte[] read(int maxBytes) throws IOException {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(maxBytes + 1);

@@ -15,7 +15,8 @@ public interface Threads {
     /// logged under `name` and the next call still comes.
     Handle every(String name, Duration period, Runnable work);
 
-    /// As the other one, but only every `idle` as long as the last call said that there is nothing to do. Whoever has something to do [hurries][Ticker#hurry] it.
+    /// As the other one, but only every `idle` as long as the last call said that there is nothing
+    /// to do. Whoever has something to do [hurries][Ticker#wakeUp] it.
     ///
     /// @param work returns whether it is to be called again after `period`
     default Ticker every(String name, Duration period, Duration idle, BooleanSupplier work) {

@@ -31,16 +31,16 @@ public final class Conditions {
 
     /// Waits until `condition` holds and returns how long that took.
     ///
-    /// @throws AssertionError after the deadline, with `what` and the last exception
+    /// @throws AssertionError after the deadline, with `description` and the last exception
     public static Duration await(String description, Duration deadline, Condition condition) {
         long start = System.nanoTime();
         awaitValue(description, deadline, () -> condition.isMet() ? Boolean.TRUE : null);
         return Duration.ofNanos(System.nanoTime() - start);
     }
 
-    /// Waits until `look` sees something and returns it.
+    /// Waits until `probe` sees something and returns it.
     ///
-    /// @throws AssertionError after the deadline, with `what` and the last exception
+    /// @throws AssertionError after the deadline, with `description` and the last exception
     public static <T> T awaitValue(String description, Duration deadline, Probe<T> probe) {
         long start = System.nanoTime();
         Duration timeout = deadline.multipliedBy(TIMEOUT_FACTOR);

@@ -42,7 +42,7 @@ public final class DemoServiceProcess implements AutoCloseable {
     ///
     /// @param target build folder of the module `examples/demo-service`
     /// @param name the part it plays: order, inventory, payment or notification
-    /// @param more further arguments of the application
+    /// @param extraArguments further arguments of the application
     public static DemoServiceProcess launch(
             Path java, Path target, Path logs, String name, String eurekaUrl, String... extraArguments) {
         return launch(

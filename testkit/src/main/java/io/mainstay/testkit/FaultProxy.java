@@ -49,7 +49,7 @@ public final class FaultProxy implements AutoCloseable {
 
     /// As [#open(int)], at an address of the caller's choice.
     ///
-    /// @param own one of loopback's; port 0: a free one
+    /// @param listenAddress one of loopback's; port 0: a free one
     public static FaultProxy open(InetSocketAddress listenAddress, int targetPort) {
         try {
             return new FaultProxy(listenAddress, targetPort);
@@ -58,7 +58,7 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /// Where clients connect; it stays over [#refuse()] and [#accept()].
+    /// Where clients connect; it stays over [#refuseConnections()] and [#acceptConnections()].
     public int port() {
         return port;
     }

@@ -13,7 +13,7 @@ public final class JoinSettings {
 
     /// Settings for the next node.
     ///
-    /// @param by a node of the cluster, or one that is alone yet
+    /// @param inviter a node of the cluster, or one that is alone yet
     /// @param address `host:port` at which the next node reaches that one
     public static String[] request(NodeProcess inviter, String address)
             throws IOException, InterruptedException {

@@ -92,7 +92,7 @@ public final class NodeProcess implements AutoCloseable {
 
     /// As the first, by another program that starts the same Java.
     ///
-    /// @param more flags of the JVM
+    /// @param extraFlags flags of the JVM
     public static NodeProcess start(Path java, List<String> extraFlags, Path home, String... settings) {
         List<String> flags = new ArrayList<>(AotStartCache.flags());
         flags.add(C1_ONLY_FLAG);
@@ -102,7 +102,7 @@ public final class NodeProcess implements AutoCloseable {
 
     /// Starts a node with a class path of the caller's choice and waits until it is ready.
     ///
-    /// @param more flags of the JVM
+    /// @param extraFlags flags of the JVM
     public static NodeProcess start(
             Path java, List<String> extraFlags, String classpath, Path home, String... settings) {
         return new NodeProcess(java, extraFlags, classpath, home, List.of(settings));
@@ -199,7 +199,7 @@ public final class NodeProcess implements AutoCloseable {
         return Duration.ofNanos(System.nanoTime() - start);
     }
 
-    /// As [#startAgain()], with the program of another release.
+    /// As [#restart()], with the program of another release.
     public Duration restart(String otherClasspath) {
         classpath = otherClasspath;
         unknownSettings.clear();

@@ -18,7 +18,7 @@ final class ProxiedConnection {
     /// Nothing that comes is passed on any more.
     private volatile boolean discarding;
 
-    /// [#deaf], and the end of a side is not passed on either.
+    /// [#discarding], and the end of a side is not passed on either.
     private volatile boolean blackholed;
 
     ProxiedConnection(

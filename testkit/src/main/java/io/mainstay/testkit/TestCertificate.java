@@ -21,7 +21,7 @@ public record TestCertificate(Path certificate, Path key, Path keyStore, Path tr
     /// Of all stores here.
     public static final String PASSWORD = "changeit";
 
-    /// @param folder gets the files
+    /// @param directory gets the files
     /// @param algorithm `RSA` or `EC`
     public static TestCertificate create(Path directory, String algorithm)
             throws IOException, InterruptedException, GeneralSecurityException {

@@ -8,8 +8,9 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The way of a message at half of what the slowest broker can do, for all of them, on a fixed schedule: a broker that stops for a moment makes all
-/// messages of that moment late. In each round the disk has its turn, too: see [TailAim].
+/// The way of a message at half of what the slowest broker can do, for all of them, on a fixed
+/// schedule: a broker that stops for a moment makes all messages of that moment late. In each round
+/// the disk has its turn, too: see [TailLatencyGoal].
 final class AmqpLatencyScenario implements AmqpScenario {
 
     private static final AmqpLoadShape SHAPE = new AmqpLoadShape(1_024, AmqpLoadShape.Layout.Q1, 100, 100);

@@ -24,7 +24,7 @@ final class BenchBrokerSet implements AutoCloseable {
     private final List<BrokerTarget> floor = new ArrayList<>();
 
     /// @param collectors a node of ours for each
-    /// @param peer whether RabbitMQ is among the targets
+    /// @param includeRabbitMq whether RabbitMQ is among the targets
     BenchBrokerSet(BrokerLaunchConfig launchConfig, List<String> collectors, boolean includeRabbitMq) throws IOException {
         this.launchConfig = launchConfig;
         this.collectors = collectors;

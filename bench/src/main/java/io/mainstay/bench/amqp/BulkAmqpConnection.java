@@ -205,8 +205,8 @@ final class BulkAmqpConnection implements AutoCloseable {
         }
     }
 
-    /// Reads up to the next method `wanted`, leaves out what else comes (bodies, headers, heartbeats) and returns its arguments. They are good
-    /// until the next call.
+    /// Reads up to the next method `expected`, leaves out what else comes (bodies, headers,
+    /// heartbeats) and returns its arguments. They are good until the next call.
     private ByteBuffer awaitMethod(int expected) throws IOException {
         while (true) {
             fill(7);

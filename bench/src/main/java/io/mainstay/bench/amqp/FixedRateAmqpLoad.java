@@ -37,7 +37,7 @@ final class FixedRateAmqpLoad {
 
     /// @param delivered from publisher to consumer, in microseconds
     /// @param confirmed from publish to confirm, in microseconds
-    /// @param late when messages came late, see [LateStretches]
+    /// @param spikes when messages came late, see [LatencySpikeTracker]
     record Latencies(
             Histogram delivered,
             Histogram confirmed,

@@ -24,7 +24,7 @@ final class LatencySpikeTracker {
     private final long startNanos;
     private final List<Spike> spikes = new ArrayList<>();
 
-    /// @param began the moment of `beganNanos`, which is a [System#nanoTime]
+    /// @param startTime the moment of `startNanos`, which is a [System#nanoTime]
     LatencySpikeTracker(Instant startTime, long startNanos) {
         this.startTime = startTime;
         this.startNanos = startNanos;

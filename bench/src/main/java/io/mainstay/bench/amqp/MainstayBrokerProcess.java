@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 
 /// A node of ours with its defaults and a data folder of its own, on free ports of loopback.
 ///
-/// @param http where it tells its metrics
+/// @param httpUrl where it tells its metrics
 record MainstayBrokerProcess(int port, String httpUrl, Process process) implements BrokerProcess {
 
     private static final long START_TIMEOUT_SECONDS = 120;

@@ -7,13 +7,14 @@ import java.util.regex.Pattern;
 
 /// What one load showed.
 ///
-/// @param messages half of the sum of what went in and out, so that a consumer that falls behind does not make the broker look cheap;
+/// @param messages half of the sum of what went in and out, so that a consumer that falls behind
+///     does not make the broker look cheap;
 ///     deliveries, if one publisher feeds many queues; one way, if the other one is missing
 /// @param sent messages per second
 /// @param received deliveries per second
 /// @param latencyMicros from publisher to consumer: p50, p75, p95, p99; empty without consumers
 /// @param confirmMicros from publish to confirm: the same; empty without confirms
-/// @param used by all processes of the broker while the load ran
+/// @param usage by all processes of the broker while the load ran
 record PerfTestResult(
         double messages,
         double sent,
@@ -31,7 +32,8 @@ record PerfTestResult(
     private static final Pattern CONFIRM =
             Pattern.compile("confirm latency min/median/75th/95th/99th ([0-9/]+) µs");
 
-    /// @param counted messages that were sent or received, if the load was counted, otherwise 0
+    /// @param messageCount messages that were sent or received, if the load was counted, otherwise
+    ///     0
     static PerfTestResult parse(String output, int messageCount, BrokerUsage used, long residentKiB) throws IOException {
         double sent = lastMatch(SENT, output);
         double received = lastMatch(RECEIVED, output);

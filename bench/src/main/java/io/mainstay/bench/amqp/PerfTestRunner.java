@@ -16,8 +16,8 @@ record PerfTestRunner(String java, String classpath) {
 
     /// Runs it against `target` and measures the broker meanwhile.
     ///
-    /// @param mostSeconds it ends by itself before
-    /// @param counted messages after which it ends, 0: it ends after a time
+    /// @param maxSeconds it ends by itself before
+    /// @param messageCount messages after which it ends, 0: it ends after a time
     PerfTestResult run(BrokerTarget target, int maxSeconds, int messageCount, List<String> arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /// A RabbitMQ server with its defaults, on free ports of loopback and a folder of its own.
 ///
-/// @param names where its port mapper listens, which it starts and we end
+/// @param epmdPort where its port mapper listens, which it starts and we end
 record RabbitMqProcess(int port, Process process, int epmdPort) implements BrokerProcess {
 
     /// That of Debian's package, unless the environment variable `RABBITMQ_PROGRAM` names another one, whose Erlang is beside it or on the path.

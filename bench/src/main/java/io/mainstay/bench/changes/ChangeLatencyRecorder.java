@@ -43,8 +43,8 @@ public final class ChangeLatencyRecorder {
     }
 
     /// @param rounds changes of each kind that `discovery` knows
-    /// @param mostNanos no change of a kind begins after this
-    /// @param counted false: to warm up
+    /// @param maxNanos no change of a kind begins after this
+    /// @param recorded false: to warm up
     public void measure(DiscoveryDriver discovery, int rounds, long maxNanos, boolean recorded)
             throws Exception {
         measureRegisterAndCancel(discovery, rounds, maxNanos, recorded);

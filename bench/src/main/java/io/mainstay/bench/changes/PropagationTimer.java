@@ -15,7 +15,7 @@ public final class PropagationTimer {
     private long lastSeenNanos;
 
     /// @param id of the instance
-    /// @param coming false: it goes
+    /// @param added false: it goes
     PropagationTimer(String id, boolean added, int subscribers) {
         this.id = id;
         this.added = added;
@@ -26,7 +26,7 @@ public final class PropagationTimer {
         return id;
     }
 
-    /// `subscriber` knows at this moment that `changed` is there, or is not.
+    /// `subscriber` knows at this moment that `changedId` is there, or is not.
     void report(int subscriber, String changedId, boolean present) {
         if (present != added || !changedId.equals(id)) {
             return;

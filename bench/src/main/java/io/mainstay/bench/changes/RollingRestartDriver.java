@@ -44,9 +44,11 @@ public final class RollingRestartDriver implements AutoCloseable {
     /// What the subscribers saw.
     ///
     /// @param changes what happened to instances: each drains, goes and comes
-    /// @param updates pushes that all subscribers got together, `entries` instances in them, `bytes` all that came over their connections
+    /// @param updates pushes that all subscribers got together, `entries` instances in them,
+    ///     `bytes` all that came over their connections
     /// @param fullBytes one subscriber's full list
-    /// @param finalNanos from the last acknowledgement until the last subscriber had the last change; 0 if it was not later
+    /// @param lastChangeLagNanos from the last acknowledgement until the last subscriber had the
+    ///     last change; 0 if it was not later
     public record SubscriberStats(
             long changes,
             long updates,

@@ -125,7 +125,7 @@ public final class StreamDiscoveryDriver implements DiscoveryDriver {
         }
     }
 
-    /// Registers over `line` and returns when it is done: the moment before it was sent.
+    /// Registers over `connection` and returns when it is done: the moment before it was sent.
     private long register(RegistryStreamConnection connection, String id) throws IOException, InterruptedException {
         long requestId = requestIds.incrementAndGet();
         return sendAndAwait(requestId, connection, BenchRegisterFrames.of(service, id, requestId));

@@ -22,8 +22,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// ZooKeeper as its users have it: instances are ephemeral znodes of curator-x-discovery, each with a session of its own if it is to be
-/// killed; subscribers are its `ServiceCache`, or, where a thousand of them do not fit into one process, [RawWatcher].
+/// ZooKeeper as its users have it: instances are ephemeral znodes of curator-x-discovery, each with
+/// a session of its own if it is to be killed; subscribers are its `ServiceCache`, or, where a
+/// thousand of them do not fit into one process, [RawZooKeeperWatcher].
 public final class ZooKeeperDiscoveryDriver implements DiscoveryDriver {
 
     private static final int INITIAL_INSTANCES = 20;
@@ -44,7 +45,7 @@ public final class ZooKeeperDiscoveryDriver implements DiscoveryDriver {
     private volatile @Nullable PropagationTimer timer;
 
     /// @param sessionMs timeout of the sessions that are killed
-    /// @param raw subscribers are [RawWatcher]
+    /// @param raw subscribers are [RawZooKeeperWatcher]
     public ZooKeeperDiscoveryDriver(int port, String service, int subscribers, int sessionMs, boolean raw)
             throws Exception {
         this.port = port;

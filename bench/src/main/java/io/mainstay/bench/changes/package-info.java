@@ -1,6 +1,8 @@
-/// How long it takes until everybody knows: one change, many subscribers, each with a connection of its own.
+/// How long it takes until everybody knows: one change, many subscribers, each with a connection of
+/// its own.
 ///
-/// [Discovery] is what is asked of each system, [StreamDiscovery], [ZooKeeperDiscovery] and [PolledDiscovery] are the systems, [Sighting] is
+/// [DiscoveryDriver] is what is asked of each system, [StreamDiscoveryDriver],
+/// [ZooKeeperDiscoveryDriver] and [EurekaDiscoveryDriver] are the systems, [PropagationTimer] is
 /// the stop watch.
 @NullMarked
 package io.mainstay.bench.changes;

@@ -106,7 +106,7 @@ final class RawZooKeeperClient implements AutoCloseable {
         requests.writeBoolean(false);
     }
 
-    /// As [#get], and this session is told of the next change: see [Events].
+    /// As [#get], and this session is told of the next change: see [WatchEventAwaiter].
     void watch(String path) throws IOException {
         beginRequest(GET, path, 1);
         requests.writeBoolean(true);

@@ -24,7 +24,8 @@ final class WatchEventAwaiter implements AutoCloseable {
     private final List<RawZooKeeperClient> sessions;
     private final ByteBuffer event = ByteBuffer.allocateDirect(MAX_EVENT_BYTES);
 
-    /// @param lines have no request without an answer, and are not used otherwise until this is closed
+    /// @param sessions have no request without an answer, and are not used otherwise until this is
+    ///     closed
     WatchEventAwaiter(List<RawZooKeeperClient> sessions) throws IOException {
         this.sessions = new ArrayList<>(sessions);
         Collections.shuffle(this.sessions, new Random(sessions.size()));

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Clients that each ask so many things at one time, again and again for some seconds.
 ///
-/// @param what `create`, `set` or `get`
+/// @param operation `create`, `set` or `get`
 /// @param window requests of one client under way
 /// @param bytes of each znode's data
 record ZnodeLoad(String operation, int clients, int window, int seconds, int bytes) {

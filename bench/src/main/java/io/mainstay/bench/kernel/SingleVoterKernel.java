@@ -36,7 +36,8 @@ final class SingleVoterKernel implements AutoCloseable {
         }
     }
 
-    /// Proposes one command a time, `inFlight` under way in all, to the first `spread` data groups in turn.
+    /// Proposes one command a time, `inFlight` under way in all, to the first `groupCount` data
+    /// groups in turn.
     ///
     /// @param latency gets the nanoseconds from proposal to answer of each
     ThroughputResult run(int payloadBytes, int inFlight, int groupCount, long nanos, Histogram latency)

@@ -49,7 +49,7 @@ record BenchServerSet(String name, List<ServerProcess> members) {
 
     /// Starts Mainstay; several nodes bootstrap one cluster.
     ///
-    /// @param work gets a directory `mainstay-N` for each node
+    /// @param workDirectory gets a directory `mainstay-N` for each node
     static BenchServerSet startNodes(String java, String classpath, Path workDirectory, int count)
             throws IOException, InterruptedException {
         List<String> peers = new ArrayList<>();

@@ -310,7 +310,7 @@ public final class KafkaBench implements Callable<Integer> {
         }
     }
 
-    /// @param there how many partitions the server has
+    /// @param totalPartitions how many partitions the server has
     /// @param size partitions of each of the topics that are used
     private void measureSingleRecord(KafkaLoadClient client, int totalPartitions, List<String> all, int size) throws Exception {
         double cpu = client.server().cpuSeconds();

@@ -26,7 +26,7 @@ final class KafkaBrokerLauncher {
                 count, index -> startMember(java, classpath, workDirectory, controllerPorts, index, flushes));
     }
 
-    /// @param controllers the controller's port of each member
+    /// @param controllerPorts the controller's port of each member
     private static ServerProcess startMember(
             String java,
             String classpath,

@@ -21,7 +21,7 @@ final class PageCacheBaseline {
 
     private PageCacheBaseline() {}
 
-    /// @param folder for the file, which goes afterwards
+    /// @param directory for the file, which goes afterwards
     /// @return seconds that it took
     static double send(Path directory, long bytes) throws IOException {
         Path path = directory.resolve("page-cache");

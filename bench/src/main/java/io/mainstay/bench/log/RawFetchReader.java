@@ -71,7 +71,7 @@ final class RawFetchReader {
                 records, bytes, (System.nanoTime() - startNanos) / 1e9, server.cpuSeconds() - cpu);
     }
 
-    /// Moves `wish` behind the whole batches; returns their bytes.
+    /// Moves `partitionRequest` behind the whole batches; returns their bytes.
     private static long advance(PartitionData partitionData, FetchPartition partitionRequest) throws IOException {
         if (partitionData.errorCode() != 0) {
             throw new IOException("a fetch was answered with error " + partitionData.errorCode());

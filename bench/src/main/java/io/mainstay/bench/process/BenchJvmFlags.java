@@ -20,7 +20,7 @@ public final class BenchJvmFlags {
 
     private BenchJvmFlags() {}
 
-    /// For the JVM of a node, beside [#ofAll].
+    /// For the JVM of a node, beside [#forAllServers].
     public static List<String> forNode() {
         List<String> flags = new ArrayList<>(COMPILER);
         if (!AOT_CACHE.isEmpty()) {

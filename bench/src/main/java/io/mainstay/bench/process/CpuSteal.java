@@ -6,10 +6,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// How much of the time in which a virtual machine had work its host gave the processors to others: the more, the less a measurement says.
+/// How much of the time in which a virtual machine had work its host gave the processors to others:
+/// the more, the less a measurement says.
 ///
 /// @param stolen ticks of Linux since the machine started
-/// @param wanted ticks in which there was work, the stolen ones too
+/// @param requested ticks in which there was work, the stolen ones too
 public record CpuSteal(long stolen, long requested) {
 
     // Columns of /proc/stat behind its first word.

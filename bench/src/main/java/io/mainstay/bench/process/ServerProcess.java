@@ -34,8 +34,8 @@ public record ServerProcess(String name, Process process, int port, List<String>
 
     /// Starts a node that serves one protocol.
     ///
-    /// @param head name of its settings, such as `kafka`
-    /// @param work folder for its data and its log
+    /// @param listener name of its settings, such as `kafka`
+    /// @param workDirectory folder for its data and its log
     /// @param settings more of them, `key=value`
     /// @throws IOException if it does not listen within two minutes; with its log
     public static ServerProcess startNode(

@@ -38,7 +38,7 @@ final class ChangePropagationScenario implements RegistryScenario {
     private final Path workDirectory;
 
     /// @param changes of each kind, for each size
-    /// @param sizes numbers of subscribers
+    /// @param subscriberCounts numbers of subscribers
     ChangePropagationScenario(
             String java, String benchClasspath, Path workDirectory, int changes, List<Integer> subscriberCounts) {
         this.java = java;

@@ -21,7 +21,8 @@ final class ClosedLoopHeartbeatScenario implements RegistryScenario {
 
     /// All instances of one service.
     ///
-    /// @param warm beats to each server before the first window: a cold JVM costs ten times more
+    /// @param warmUpHeartbeats beats to each server before the first window: a cold JVM costs ten
+    ///     times more
     ClosedLoopHeartbeatScenario(int instances, long warmUpHeartbeats) {
         this(instances, 1, warmUpHeartbeats);
     }

@@ -31,12 +31,14 @@ final class EurekaHeartbeatLoad implements AutoCloseable {
         }
     }
 
-    /// @param answered beats that were answered
+    /// @param responses beats that were answered
     /// @param failed of them, those not answered with 200
-    /// @param skipped beats that were not sent because the connection still waited for its last answer
+    /// @param skipped beats that were not sent because the connection still waited for its last
+    ///     answer
     record Result(long responses, long failed, long skipped) {}
 
-    /// Each connection sends its next beat when the last one was answered, until `beats` were sent or `nanos` have passed.
+    /// Each connection sends its next beat when the last one was answered, until `heartbeats` were
+    /// sent or `nanos` have passed.
     Result runClosedLoop(long heartbeats, long nanos) throws IOException {
         Result before = totals(0);
         long start = System.nanoTime();

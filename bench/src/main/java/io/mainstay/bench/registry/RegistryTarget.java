@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /// A server process under measurement.
 ///
-/// @param registry it keeps instances; false for the floor, which only answers
+/// @param isRegistry it keeps instances; false for the floor, which only answers
 /// @param streamPort of the streaming protocol; 0 if it has none
 record RegistryTarget(String name, boolean isRegistry, Process process, int port, int streamPort)
         implements AutoCloseable {
@@ -121,7 +121,7 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
         return startFloor("floor", java, classpath, FloorServer.HTTP_RESPONSE_BYTES, log);
     }
 
-    /// A floor that answers `answerBytes` whatever comes; 0: nothing.
+    /// A floor that answers `responseBytes` whatever comes; 0: nothing.
     static RegistryTarget startFloor(String name, String java, String classpath, int responseBytes, Path log)
             throws IOException {
         List<String> command = new ArrayList<>(jvmCommand(java, classpath));

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 
-/// Reads many lines on one selector. One thread calls [#turn], any adds lines.
+/// Reads many lines on one selector. One thread calls [#poll], any adds lines.
 public final class ConnectionPoller implements AutoCloseable {
 
     private static final int READ_BYTES = 64 << 10;
@@ -21,7 +21,7 @@ public final class ConnectionPoller implements AutoCloseable {
         return connection;
     }
 
-    /// Waits up to `mostMs`, at least 1, and takes what came. Returns how many lines had something.
+    /// Waits up to `maxMs`, at least 1, and takes what came. Returns how many lines had something.
     public int poll(long maxMs) throws IOException {
         return selector.select(this::receive, maxMs);
     }

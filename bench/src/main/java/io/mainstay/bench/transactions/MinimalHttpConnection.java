@@ -14,7 +14,7 @@ final class MinimalHttpConnection implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
 
-    /// @param first its first line; empty: the connection has ended
+    /// @param startLine its first line; empty: the connection has ended
     record Message(String startLine, String body) {}
 
     MinimalHttpConnection(Socket socket) throws IOException {

@@ -7,7 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Starts Seata's server with its store in a file. It listens on all addresses and cannot be told otherwise, so it needs [OwnNetwork].
+/// Starts Seata's server with its store in a file. It listens on all addresses and cannot be told
+/// otherwise, so it needs [NetworkNamespaceCheck].
 final class SeataServerLauncher {
 
     private SeataServerLauncher() {}

@@ -72,7 +72,8 @@ public final class TransactionBench implements Callable<Integer> {
 
     /// One load of one server.
     private interface Measurement {
-        /// @param before seconds of load that do not count: client and server compile their code then
+        /// @param warmUpSeconds seconds of load that do not count: client and server compile their
+        ///     code then
         /// @return seconds of the server's processor time for a million transactions
         double measure(int warmUpSeconds) throws Exception;
     }

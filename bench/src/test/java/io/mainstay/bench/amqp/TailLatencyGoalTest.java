@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class TailLatencyGoalTest {
 
-    /// All but one message in a hundred take `most` microseconds, that one `worst`.
+    /// All but one message in a hundred take `typical` microseconds, that one `worst`.
     private static FixedRateAmqpLoad.Latencies load(int typical, int worst, double cpuSeconds) {
         Histogram delivered = new Histogram(3);
         delivered.recordValueWithCount(typical, 990);

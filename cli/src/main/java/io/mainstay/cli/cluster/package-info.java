@@ -1,4 +1,4 @@
-/// `mainstay cluster`: the nodes of a cluster. Start with [ClusterCommand].
+/// `mainstay cluster`: the nodes of a cluster. Start with [ClusterCli].
 @NullMarked
 package io.mainstay.cli.cluster;
 

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Writes a [SourceTree] to a node and verifies it, through the admin API.
+/// Writes a [ZnodeImportSource] to a node and verifies it, through the admin API.
 ///
 /// Containers and TTL znodes are first written as persistent ones, and get their kind last.
 /// Otherwise the node could delete one before its children have arrived or it has been verified.

@@ -76,7 +76,7 @@ final class ZooKeeperServerReader implements AutoCloseable {
         readResponse("--auth");
     }
 
-    /// Reads `top` and everything below it. A znode that is deleted meanwhile is skipped.
+    /// Reads `rootPath` and everything below it. A znode that is deleted meanwhile is skipped.
     ZnodeImportSource read(String rootPath) throws IOException {
         ZnodeImportSource tree = new ZnodeImportSource(rootPath);
         // The server may be a follower that lags.

@@ -13,7 +13,7 @@ final class LimitCommandSupport {
 
     private LimitCommandSupport() {}
 
-    /// @param of what is limited, as the items name it
+    /// @param ownerField what is limited, as the items name it
     static TextTable table(@Nullable Object response, String ownerField, String title) {
         TextTable table = new TextTable(title, "limit", "most");
         for (Object item : CliJson.list(response, "items")) {

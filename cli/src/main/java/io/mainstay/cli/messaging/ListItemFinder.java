@@ -14,7 +14,7 @@ final class ListItemFinder {
 
     private ListItemFinder() {}
 
-    /// @param what for the error, if it is not there
+    /// @param description for the error, if it is not there
     static Object find(@Nullable Object response, String description, Predicate<Object> matches) {
         for (Object item : CliJson.list(response, "items")) {
             if (matches.test(item)) {

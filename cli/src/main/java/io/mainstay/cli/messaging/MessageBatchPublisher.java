@@ -23,7 +23,7 @@ final class MessageBatchPublisher {
     private Totals total = new Totals(0, 0, 0, 0);
 
     /// @param unrouted went to no queue
-    /// @param refused by a full queue
+    /// @param rejected by a full queue
     /// @param unknown may have been kept
     record Totals(long published, long unrouted, long rejected, long unknown) {
 

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 /// Messages that come by files and standard input.
 ///
 /// @param files `-` is standard input; none: that alone
-/// @param lines each line is a message; otherwise each file is one
-/// @param messages each line is an answer of the node that has messages, or one message
+/// @param linePerMessage each line is a message; otherwise each file is one
+/// @param jsonMessages each line is an answer of the node that has messages, or one message
 record PublishInputReader(List<String> files, boolean linePerMessage, boolean jsonMessages) {
 
     private static final String STANDARD_INPUT = "-";

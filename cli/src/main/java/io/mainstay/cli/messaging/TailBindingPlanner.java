@@ -18,8 +18,8 @@ import java.util.function.UnaryOperator;
 
 /// The bindings by which a further queue gets copies of what others get.
 ///
-/// @param all path of all of a kind
-/// @param one path of one of a kind by its name
+/// @param collectionPath path of all of a kind
+/// @param resourcePath path of one of a kind by its name
 record TailBindingPlanner(AdminClient client, UnaryOperator<String> collectionPath, BinaryOperator<String> resourcePath) {
 
     /// A binding more would take messages away from the others there, as each goes to one of them.

@@ -1,4 +1,5 @@
-/// The commands `mainstay registry ...`, one class each; start with [io.mainstay.cli.registry.RegistryCommand].
+/// The commands `mainstay registry ...`, one class each; start with
+/// [io.mainstay.cli.registry.RegistryCli].
 @NullMarked
 package io.mainstay.cli.registry;
 

@@ -24,8 +24,8 @@ abstract class TransactionOperationCommand extends AdminCommand {
             description = "Why, for those who look later.")
     private String reason = "";
 
-    /// @param what the call of the admin API
-    /// @param more fields beside the reason
+    /// @param operation the call of the admin API
+    /// @param extraFields fields beside the reason
     final int operate(AdminClient client, String operation, Map<String, String> extraFields) {
         Map<String, Object> body = new LinkedHashMap<>(extraFields);
         body.put("reason", reason);

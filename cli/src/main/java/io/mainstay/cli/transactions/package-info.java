@@ -1,4 +1,5 @@
-/// `mainstay transaction`: transactions across services, seen and mended. Start with [TransactionCommand].
+/// `mainstay transaction`: transactions across services, seen and mended. Start with
+/// [TransactionCli].
 @NullMarked
 package io.mainstay.cli.transactions;
 

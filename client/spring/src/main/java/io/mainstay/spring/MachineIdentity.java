@@ -15,7 +15,7 @@ final class MachineIdentity {
 
     private MachineIdentity() {}
 
-    /// @param given by the application's configuration
+    /// @param configured by the application's configuration
     /// @return empty if there is no name; the node then goes by the address that beats come from
     static String name(String configured) {
         return configured.isBlank() ? readBootId(BOOT_ID_FILE) : configured;

@@ -15,7 +15,8 @@ import reactor.core.publisher.Mono;
 
 import java.util.Optional;
 
-/// Chooses for calls by name with the client's own balancer, which learns from [CallOutcomes]. Blocks nobody.
+/// Chooses for calls by name with the client's own balancer, which learns from
+/// [CallOutcomeReporter]. Blocks nobody.
 public final class MainstayLoadBalancer implements ReactorServiceInstanceLoadBalancer {
     private final String serviceId;
     private final ServiceViews views;

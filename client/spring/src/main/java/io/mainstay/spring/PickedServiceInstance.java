@@ -7,7 +7,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import java.net.URI;
 import java.util.Map;
 
-/// An instance that was chosen for one call; [CallOutcomes] finds the call's pick in it.
+/// An instance that was chosen for one call; [CallOutcomeReporter] finds the call's pick in it.
 final class PickedServiceInstance implements ServiceInstance {
     private final Pick pick;
     private final MainstayServiceInstance instance;

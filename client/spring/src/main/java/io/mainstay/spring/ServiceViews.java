@@ -32,7 +32,7 @@ public final class ServiceViews implements AutoCloseable {
     private record CachedService(
             Subscription subscription, Sinks.Many<List<ServiceInstance>> instances) {}
 
-    /// @param whenChanged after each change of any view, on the client's thread of callbacks
+    /// @param onChange after each change of any view, on the client's thread of callbacks
     ServiceViews(MainstayClient client, Duration firstViewTimeout, Runnable onChange) {
         this.client = client;
         this.firstViewTimeout = firstViewTimeout;

@@ -40,9 +40,10 @@ public final class BackupFrameReader {
         position = line.length;
     }
 
-    /// The next frame; none follows [Frame.Type#END].
+    /// The next frame; none follows [BackupFrame.Type#END].
     ///
-    /// @throws IOException with a sentence for people if the backup is damaged, cut off or [failed][Frame.Type#FAILED]
+    /// @throws IOException with a sentence for people if the backup is damaged, cut off or
+    ///     [failed][BackupFrame.Type#FAILED]
     public BackupFrame next() throws IOException {
         long start = position;
         fill(0, BackupFrame.HEADER_BYTES);

@@ -8,13 +8,14 @@ import java.util.Map;
 
 /// What a backup says of itself. Names that a reader does not know are passed over.
 ///
-/// @param made time in UTC, as in ISO 8601
+/// @param createdAt time in UTC, as in ISO 8601
 /// @param node its name
 /// @param version of the program that made it
 /// @param cluster id of the cluster that it was made of; what is restored gets another one
 /// @param segmentBytes size of the journal's files
 /// @param bytes about what it takes on the disk when it is restored
-/// @param alone whether no other node voted with it; earlier releases made backups of such nodes only, and did not say it
+/// @param singleVoter whether no other node voted with it; earlier releases made backups of such
+///     nodes only, and did not say it
 public record BackupHeader(
         String createdAt,
         String node,

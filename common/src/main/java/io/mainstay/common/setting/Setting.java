@@ -8,7 +8,7 @@ import java.util.Optional;
 ///
 /// @param key lower case, parts joined by `.`, words by `-`
 /// @param type what its text must look like
-/// @param fallback its default as text; empty means "not set"
+/// @param defaultValue its default as text; empty means "not set"
 /// @param unit of the value, empty if it has none
 /// @param min smallest number, `max` largest number; both 0 for types that are not numbers
 /// @param allowed the words of a [Type#CHOICE]
@@ -35,7 +35,7 @@ public record Setting(
         SWITCH,
         /// One word of a list.
         CHOICE,
-        /// Any text, at most [Values#MAX_TEXT] characters.
+        /// Any text, at most [SettingValueParser#MAX_TEXT] characters.
         TEXT,
         /// A path of this machine.
         PATH,

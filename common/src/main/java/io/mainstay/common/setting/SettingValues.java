@@ -51,7 +51,7 @@ public interface SettingValues {
 
     /// Defaults but for those that are given: for a part that is started alone.
     ///
-    /// @param given by their keys
+    /// @param overrides by their keys
     static SettingValues of(Collection<Setting> settings, Map<String, String> overrides) {
         Map<String, Setting> byKey = new HashMap<>();
         settings.forEach(setting -> byKey.put(setting.key(), setting));

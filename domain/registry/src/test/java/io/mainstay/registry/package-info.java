@@ -1,4 +1,4 @@
-/// Tests of the registry share [Samples].
+/// Tests of the registry share [RegistryTestData].
 @NullMarked
 package io.mainstay.registry;
 

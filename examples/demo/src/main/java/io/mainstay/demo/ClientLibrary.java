@@ -6,8 +6,8 @@ import java.nio.file.Path;
 
 /// With which client library the shop's services find each other. The services are the same.
 ///
-/// @param shown for people
-/// @param death what tells the registry that a process was killed
+/// @param displayName for people
+/// @param failureDetection what tells the registry that a process was killed
 /// @param launcher starts a service
 record ClientLibrary(String displayName, String failureDetection, Launcher launcher) {
 

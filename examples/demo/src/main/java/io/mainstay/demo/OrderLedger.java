@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 
 /// What the shop's instances have entered in their common folder, read from outside.
 record OrderLedger(Path directory) {
-    /// Numbers of the orders of which `what` is entered: `paid`, `notified`, or what came again: `redelivered`, and
-    /// `recognised` as paid already.
+    /// Numbers of the orders of which `step` is entered: `paid`, `notified`, or what came again:
+    /// `redelivered`, and `recognised` as paid already.
     Set<Long> recordedOrders(String step) throws IOException {
         Set<Long> orders = new TreeSet<>();
         Path entries = directory.resolve(step);

@@ -13,7 +13,7 @@ final class ScenarioReport {
 
     private record Check(String description, boolean passed, String detail) {}
 
-    /// @param clients what they are, for people
+    /// @param libraryName what they are, for people
     ScenarioReport(String libraryName) {
         this.libraryName = libraryName;
     }

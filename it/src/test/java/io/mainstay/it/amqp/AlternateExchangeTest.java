@@ -16,17 +16,17 @@ import java.util.concurrent.TimeUnit;
 @AmqpTest
 class AlternateExchangeTest {
 
-    private static String withAlternate(Amqp amqp, Channel channel, String alternate)
+    private static String withAlternate(AmqpTestContext amqp, Channel channel, String alternate)
             throws Exception {
         return amqp.exchange(channel, "direct", Map.of("alternate-exchange", alternate));
     }
 
     private static void publish(Channel channel, String exchange, String key) throws Exception {
-        Amqp.publish(channel, exchange, key, MessageProperties.MINIMAL_BASIC, key);
+        AmqpTestContext.publish(channel, exchange, key, MessageProperties.MINIMAL_BASIC, key);
     }
 
     @Test
-    void onlyMessagesWithoutAQueueGoThere(Amqp amqp) throws Exception {
+    void onlyUnroutableMessagesGoToTheAlternate(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String alternate = amqp.exchange(channel, "fanout");
         String lost = amqp.boundQueue(channel, alternate, "");
@@ -34,12 +34,12 @@ class AlternateExchangeTest {
         String known = amqp.boundQueue(channel, exchange, "known");
         publish(channel, exchange, "known");
         publish(channel, exchange, "unknown");
-        assertThat(Amqp.drain(channel, known)).containsExactly("known");
-        assertThat(Amqp.drain(channel, lost)).containsExactly("unknown");
+        assertThat(AmqpTestContext.drain(channel, known)).containsExactly("known");
+        assertThat(AmqpTestContext.drain(channel, lost)).containsExactly("unknown");
     }
 
     @Test
-    void alternatesMayHaveAlternatesAndARingEnds(Amqp amqp) throws Exception {
+    void alternatesMayBeChainedAndACycleTerminates(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String last = amqp.exchangeName();
         String middle = withAlternate(amqp, channel, last);
@@ -48,34 +48,34 @@ class AlternateExchangeTest {
         String queue = amqp.boundQueue(channel, last, "k");
         publish(channel, first, "k");
         publish(channel, first, "nowhere");
-        assertThat(Amqp.drain(channel, queue)).containsExactly("k");
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("k");
     }
 
     @Test
-    void aMessageThatAnAlternateTookIsNotReturned(Amqp amqp) throws Exception {
+    void messageRoutedByAnAlternateIsNotReturned(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String alternate = amqp.exchange(channel, "fanout");
         String exchange = withAlternate(amqp, channel, alternate);
         BlockingQueue<String> returned = new LinkedBlockingQueue<>();
-        channel.addReturnListener(message -> returned.add(Amqp.text(message.getBody())));
+        channel.addReturnListener(message -> returned.add(AmqpTestContext.text(message.getBody())));
         channel.confirmSelect();
         // Nothing is bound to the alternate yet.
-        channel.basicPublish(exchange, "k", true, null, Amqp.bytes("early"));
-        assertThat(returned.poll(Amqp.SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo("early");
+        channel.basicPublish(exchange, "k", true, null, AmqpTestContext.bytes("early"));
+        assertThat(returned.poll(AmqpTestContext.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("early");
         String queue = amqp.boundQueue(channel, alternate, "");
-        channel.basicPublish(exchange, "k", true, null, Amqp.bytes("taken"));
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        channel.basicPublish(exchange, "k", true, null, AmqpTestContext.bytes("taken"));
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         assertThat(returned).isEmpty();
-        assertThat(Amqp.drain(channel, queue)).containsExactly("taken");
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("taken");
     }
 
     @Test
-    void anAlternateThatIsMissingIsNoError(Amqp amqp) throws Exception {
+    void anAlternateThatIsMissingIsNoError(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = withAlternate(amqp, channel, amqp.exchangeName());
         channel.confirmSelect();
         publish(channel, exchange, "k");
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         assertThat(channel.isOpen()).isTrue();
     }
 }

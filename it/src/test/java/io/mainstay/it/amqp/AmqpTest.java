@@ -7,8 +7,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// A class of tests that share one broker with all others of their kind. Each test gets an [Amqp], which is closed after it.
+/// A class of tests that share one broker with all others of their kind. Each test gets an
+/// [AmqpTestContext], which is closed after it.
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@ExtendWith(SharedBroker.class)
+@ExtendWith(SharedBrokerExtension.class)
 @interface AmqpTest {}

@@ -15,7 +15,7 @@ class BacklogTest {
     private static final int WINDOW = 1_000;
 
     @Test
-    void allMessagesComeInOrderAfterwards(Amqp amqp) throws Exception {
+    void allMessagesComeInOrderAfterwards(AmqpTestContext amqp) throws Exception {
         Channel publisher = amqp.channel();
         String queue = amqp.queue(publisher);
         publisher.confirmSelect();
@@ -24,23 +24,23 @@ class BacklogTest {
                     "",
                     queue,
                     MessageProperties.MINIMAL_PERSISTENT_BASIC,
-                    Amqp.bytes(Integer.toString(i)));
+                    AmqpTestContext.bytes(Integer.toString(i)));
             if (i % WINDOW == WINDOW - 1) {
-                publisher.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+                publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
             }
         }
-        assertThat(Amqp.ready(publisher, queue)).isEqualTo(MESSAGES);
+        assertThat(AmqpTestContext.readyCount(publisher, queue)).isEqualTo(MESSAGES);
         Channel consumer = amqp.channel();
         consumer.basicQos(WINDOW);
-        Inbox inbox = Inbox.on(consumer, queue);
+        RecordingConsumer inbox = RecordingConsumer.on(consumer, queue);
         for (int i = 0; i < MESSAGES; i++) {
             Delivery delivery = inbox.next();
-            assertThat(Amqp.text(delivery.getBody())).isEqualTo(Integer.toString(i));
+            assertThat(AmqpTestContext.text(delivery.getBody())).isEqualTo(Integer.toString(i));
             if (i % (WINDOW / 2) == WINDOW / 2 - 1) {
                 consumer.basicAck(delivery.getEnvelope().getDeliveryTag(), true);
             }
         }
         consumer.close();
-        assertThat(Amqp.ready(publisher, queue)).isZero();
+        assertThat(AmqpTestContext.readyCount(publisher, queue)).isZero();
     }
 }

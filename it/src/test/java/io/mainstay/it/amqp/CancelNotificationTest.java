@@ -11,36 +11,36 @@ import org.junit.jupiter.api.Test;
 class CancelNotificationTest {
 
     @Test
-    void aConsumerIsToldThatItsQueueWasDeleted(Amqp amqp) throws Exception {
+    void consumerIsNotifiedThatItsQueueWasDeleted(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Inbox inbox = Inbox.on(channel, queue);
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         amqp.channel().queueDelete(queue);
         assertThat(inbox.awaitCancelled()).isTrue();
         assertThat(channel.isOpen()).isTrue();
     }
 
     @Test
-    void theOneWhoDeletesIsToldToo(Amqp amqp) throws Exception {
+    void deletingChannelIsNotifiedToo(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Inbox inbox = Inbox.on(channel, queue);
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         channel.queueDelete(queue);
         assertThat(inbox.awaitCancelled()).isTrue();
     }
 
     @Test
-    void whatItHeldCannotHarmAnybody(Amqp amqp) throws Exception {
+    void unackedMessagesOfADeletedQueueAreHarmless(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a");
-        Inbox inbox = Inbox.on(channel, queue);
+        AmqpTestContext.send(channel, queue, "a");
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         long tag = inbox.next().getEnvelope().getDeliveryTag();
         amqp.channel().queueDelete(queue);
         assertThat(inbox.awaitCancelled()).isTrue();
         channel.basicAck(tag, false);
         channel.queueDeclare(queue, true, false, false, null);
-        Amqp.send(channel, queue, "b");
-        assertThat(Amqp.takeText(channel, queue)).isEqualTo("b");
+        AmqpTestContext.send(channel, queue, "b");
+        assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("b");
     }
 }

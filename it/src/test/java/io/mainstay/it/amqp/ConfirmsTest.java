@@ -25,25 +25,25 @@ class ConfirmsTest {
     private static final BasicProperties PERSISTENT = MessageProperties.MINIMAL_PERSISTENT_BASIC;
 
     /// What a publisher was told, in order.
-    private static final class Told implements ConfirmListener {
+    private static final class ConfirmRecorder implements ConfirmListener {
         final List<String> events = new CopyOnWriteArrayList<>();
         final ConcurrentSkipListSet<Long> acked = new ConcurrentSkipListSet<>();
         private long floor;
 
-        static Told on(Channel channel) throws Exception {
-            Told told = new Told();
-            channel.addConfirmListener(told);
+        static ConfirmRecorder on(Channel channel) throws Exception {
+            ConfirmRecorder recorder = new ConfirmRecorder();
+            channel.addConfirmListener(recorder);
             channel.addReturnListener(
                     message ->
-                            told.events.add(
+                            recorder.events.add(
                                     "return "
                                             + message.getReplyCode()
                                             + " "
                                             + message.getReplyText()
                                             + " "
-                                            + Amqp.text(message.getBody())));
+                                            + AmqpTestContext.text(message.getBody())));
             channel.confirmSelect();
-            return told;
+            return recorder;
         }
 
         @Override
@@ -66,101 +66,101 @@ class ConfirmsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "quorum"})
-    void everyMessageIsConfirmedOnceItIsInItsQueue(String type, Amqp amqp) throws Exception {
+    void everyMessageIsConfirmedOnceItIsInItsQueue(String type, AmqpTestContext amqp) throws Exception {
         int messages = 1_000;
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of("x-queue-type", type));
-        Told told = Told.on(channel);
+        ConfirmRecorder recorder = ConfirmRecorder.on(channel);
         for (int i = 0; i < messages; i++) {
             assertThat(channel.getNextPublishSeqNo()).isEqualTo(i + 1);
-            Amqp.publish(channel, "", queue, PERSISTENT, "m" + i);
+            AmqpTestContext.publish(channel, "", queue, PERSISTENT, "m" + i);
         }
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isTrue();
-        Conditions.await("all confirms", Amqp.SOON, () -> told.acked.size() == messages);
-        assertThat(told.acked.first()).isEqualTo(1);
-        assertThat(told.acked.last()).isEqualTo(messages);
-        assertThat(Amqp.ready(channel, queue)).isEqualTo(messages);
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isTrue();
+        Conditions.await("all confirms", AmqpTestContext.TIMEOUT, () -> recorder.acked.size() == messages);
+        assertThat(recorder.acked.first()).isEqualTo(1);
+        assertThat(recorder.acked.last()).isEqualTo(messages);
+        assertThat(AmqpTestContext.readyCount(channel, queue)).isEqualTo(messages);
     }
 
     @Test
-    void aMandatoryMessageWithoutAQueueIsReturnedAndThenConfirmed(Amqp amqp) throws Exception {
+    void aMandatoryMessageWithoutAQueueIsReturnedAndThenConfirmed(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
-        Told told = Told.on(channel);
-        channel.basicPublish("", "it-no-such-queue", true, PERSISTENT, Amqp.bytes("m"));
-        Conditions.await("the confirm", Amqp.SOON, () -> told.events.contains("ack"));
-        assertThat(told.events).containsExactly("return 312 NO_ROUTE m", "ack");
+        ConfirmRecorder recorder = ConfirmRecorder.on(channel);
+        channel.basicPublish("", "it-no-such-queue", true, PERSISTENT, AmqpTestContext.bytes("m"));
+        Conditions.await("the confirm", AmqpTestContext.TIMEOUT, () -> recorder.events.contains("ack"));
+        assertThat(recorder.events).containsExactly("return 312 NO_ROUTE m", "ack");
     }
 
     @Test
-    void aMessageWithoutAQueueIsConfirmed(Amqp amqp) throws Exception {
+    void aMessageWithoutAQueueIsConfirmed(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
-        Told told = Told.on(channel);
-        Amqp.publish(channel, "", "it-no-such-queue", PERSISTENT, "m");
-        Conditions.await("the confirm", Amqp.SOON, () -> !told.events.isEmpty());
-        assertThat(told.events).containsExactly("ack");
+        ConfirmRecorder recorder = ConfirmRecorder.on(channel);
+        AmqpTestContext.publish(channel, "", "it-no-such-queue", PERSISTENT, "m");
+        Conditions.await("the confirm", AmqpTestContext.TIMEOUT, () -> !recorder.events.isEmpty());
+        assertThat(recorder.events).containsExactly("ack");
     }
 
     @Test
-    void returnsAmongOtherMessagesComeBeforeTheirOwnConfirm(Amqp amqp) throws Exception {
+    void returnsAmongOtherMessagesComeBeforeTheirOwnConfirm(AmqpTestContext amqp) throws Exception {
         int messages = 200;
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         TreeSet<Long> early = new TreeSet<>();
-        Told told = Told.on(channel);
+        ConfirmRecorder recorder = ConfirmRecorder.on(channel);
         channel.addReturnListener(
                 message -> {
-                    long number = Long.parseLong(Amqp.text(message.getBody()));
-                    if (told.acked.contains(number)) {
+                    long number = Long.parseLong(AmqpTestContext.text(message.getBody()));
+                    if (recorder.acked.contains(number)) {
                         early.add(number);
                     }
                 });
         for (int i = 1; i <= messages; i++) {
             String key = i % 2 == 0 ? queue : "it-no-such-queue";
-            channel.basicPublish("", key, true, PERSISTENT, Amqp.bytes(Integer.toString(i)));
+            channel.basicPublish("", key, true, PERSISTENT, AmqpTestContext.bytes(Integer.toString(i)));
         }
-        Conditions.await("all confirms", Amqp.SOON, () -> told.acked.size() == messages);
-        assertThat(told.events.stream().filter(e -> e.startsWith("return"))).hasSize(messages / 2);
+        Conditions.await("all confirms", AmqpTestContext.TIMEOUT, () -> recorder.acked.size() == messages);
+        assertThat(recorder.events.stream().filter(e -> e.startsWith("return"))).hasSize(messages / 2);
         assertThat(early).as("confirmed before they were returned").isEmpty();
     }
 
     @Test
-    void aMandatoryMessageIsReturnedWithoutConfirmsToo(Amqp amqp) throws Exception {
+    void aMandatoryMessageIsReturnedWithoutConfirmsToo(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         List<String> returned = new CopyOnWriteArrayList<>();
         channel.addReturnListener(
                 message ->
-                        returned.add(message.getRoutingKey() + " " + Amqp.text(message.getBody())));
-        channel.basicPublish("amq.direct", "it-no-key", true, PERSISTENT, Amqp.bytes("m"));
-        Conditions.await("the return", Amqp.SOON, () -> !returned.isEmpty());
+                        returned.add(message.getRoutingKey() + " " + AmqpTestContext.text(message.getBody())));
+        channel.basicPublish("amq.direct", "it-no-key", true, PERSISTENT, AmqpTestContext.bytes("m"));
+        Conditions.await("the return", AmqpTestContext.TIMEOUT, () -> !returned.isEmpty());
         assertThat(returned).containsExactly("it-no-key m");
     }
 
     @Test
-    void aMessageIsConfirmedAlthoughItsQueueIsPurgedOrDeleted(Amqp amqp) throws Exception {
+    void aMessageIsConfirmedAlthoughItsQueueIsPurgedOrDeleted(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         Channel other = amqp.channel();
         String queue = amqp.queue(channel);
         channel.confirmSelect();
         for (int i = 0; i < 100; i++) {
-            Amqp.publish(channel, "", queue, PERSISTENT, "m" + i);
+            AmqpTestContext.publish(channel, "", queue, PERSISTENT, "m" + i);
         }
         other.queuePurge(queue);
         other.queueDelete(queue);
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isTrue();
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isTrue();
     }
 
     @Test
-    void confirmsAndTransactionsExcludeEachOther(Amqp amqp) throws Exception {
+    void confirmsAndTransactionsAreMutuallyExclusive(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         channel.confirmSelect();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "cannot switch from confirm to tx mode"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "cannot switch from confirm to tx mode"),
                 channel,
                 channel::txSelect);
         Channel other = amqp.channel();
         other.txSelect();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "cannot switch from tx to confirm mode"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "cannot switch from tx to confirm mode"),
                 other,
                 other::confirmSelect);
     }

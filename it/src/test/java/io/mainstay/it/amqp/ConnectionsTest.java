@@ -24,7 +24,7 @@ import java.util.Map;
 class ConnectionsTest {
 
     @Test
-    void theServerSaysWhatItCan(Amqp amqp) throws Exception {
+    void serverAnnouncesItsCapabilities(AmqpTestContext amqp) throws Exception {
         Map<String, Object> properties = amqp.connect().getServerProperties();
         assertThat(properties)
                 .containsKeys("product", "version", "platform", "capabilities", "cluster_name");
@@ -43,7 +43,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void limitsAreTheLowerOfBothSides(Broker broker) throws Exception {
+    void limitsAreTheLowerOfBothSides(BrokerFixture broker) throws Exception {
         try (Connection asked = broker.factory().newConnection()) {
             assertThat(asked.getChannelMax()).isEqualTo(2_047);
             assertThat(asked.getFrameMax()).isEqualTo(131_072);
@@ -61,7 +61,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void manyChannelsShareAConnection(Amqp amqp) throws Exception {
+    void manyChannelsShareAConnection(AmqpTestContext amqp) throws Exception {
         Connection connection = amqp.connect();
         List<Channel> channels = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
@@ -69,13 +69,13 @@ class ConnectionsTest {
         }
         String queue = amqp.queue(channels.getFirst());
         for (Channel channel : channels) {
-            Amqp.send(channel, queue, "m" + channel.getChannelNumber());
+            AmqpTestContext.send(channel, queue, "m" + channel.getChannelNumber());
         }
-        Amqp.awaitReady(channels.getFirst(), queue, channels.size());
+        AmqpTestContext.awaitReady(channels.getFirst(), queue, channels.size());
     }
 
     @Test
-    void smallFramesCarryLargeMessages(Amqp amqp, Broker broker) throws Exception {
+    void smallFramesCarryLargeMessages(AmqpTestContext amqp, BrokerFixture broker) throws Exception {
         ConnectionFactory factory = broker.factory();
         factory.setRequestedFrameMax(8_192);
         try (Connection connection = factory.newConnection()) {
@@ -84,12 +84,12 @@ class ConnectionsTest {
             byte[] body = new byte[100_000];
             new java.util.Random(1).nextBytes(body);
             channel.basicPublish("", queue, null, body);
-            assertThat(Amqp.take(channel, queue).getBody()).isEqualTo(body);
+            assertThat(AmqpTestContext.take(channel, queue).getBody()).isEqualTo(body);
         }
     }
 
     /// All that comes until the broker ends the connection, politely or not.
-    private static byte[] restOf(Socket socket) throws IOException {
+    private static byte[] readUntilClosed(Socket socket) throws IOException {
         ByteArrayOutputStream rest = new ByteArrayOutputStream();
         try {
             for (int b = socket.getInputStream().read();
@@ -104,7 +104,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void thePlainMechanismMayBeAskedFor(Broker broker) throws Exception {
+    void plainMechanismIsAccepted(BrokerFixture broker) throws Exception {
         ConnectionFactory factory = broker.factory();
         factory.setSaslConfig(DefaultSaslConfig.PLAIN);
         try (Connection connection = factory.newConnection()) {
@@ -113,35 +113,35 @@ class ConnectionsTest {
     }
 
     @Test
-    void anotherProtocolIsAnsweredWithOurs(Broker broker) throws Exception {
+    void unknownProtocolHeaderGetsTheSupportedHeader(BrokerFixture broker) throws Exception {
         for (byte[] header :
                 List.of(
                         new byte[] {'A', 'M', 'Q', 'P', 9, 9, 9, 9},
                         new byte[] {'M', 'Q', 'T', 'T', 0, 0, 9, 1})) {
             try (Socket socket = new Socket(broker.host(), broker.port())) {
-                socket.setSoTimeout((int) Amqp.SOON.toMillis());
+                socket.setSoTimeout((int) AmqpTestContext.TIMEOUT.toMillis());
                 OutputStream out = socket.getOutputStream();
                 out.write(header);
                 out.flush();
-                byte[] answer = new byte[8];
-                new DataInputStream(socket.getInputStream()).readFully(answer);
-                assertThat(answer).isEqualTo(new byte[] {'A', 'M', 'Q', 'P', 0, 0, 9, 1});
-                assertThat(restOf(socket)).isEmpty();
+                byte[] response = new byte[8];
+                new DataInputStream(socket.getInputStream()).readFully(response);
+                assertThat(response).isEqualTo(new byte[] {'A', 'M', 'Q', 'P', 0, 0, 9, 1});
+                assertThat(readUntilClosed(socket)).isEmpty();
             }
         }
     }
 
     @Test
-    void aClientThatIsSilentIsDisconnectedAndHeartbeatsKeepAQuietOne(Broker broker)
+    void unresponsiveClientIsDisconnectedAndHeartbeatsKeepAnIdleOne(BrokerFixture broker)
             throws Exception {
         ConnectionFactory factory = broker.factory();
         factory.setRequestedHeartbeat(3);
         try (Connection quiet = factory.newConnection();
                 Socket silent = new Socket(broker.host(), broker.port())) {
             // It says nothing but the header: the handshake has a time limit, of several intervals.
-            silent.setSoTimeout((int) Amqp.SOON.toMillis());
+            silent.setSoTimeout((int) AmqpTestContext.TIMEOUT.toMillis());
             silent.getOutputStream().write(new byte[] {'A', 'M', 'Q', 'P', 0, 0, 9, 1});
-            assertThat(restOf(silent)).as("what the broker began with").isNotEmpty();
+            assertThat(readUntilClosed(silent)).as("what the broker began with").isNotEmpty();
             assertThat(quiet.isOpen()).isTrue();
             assertThat(quiet.createChannel().queueDeclare().getQueue()).isNotEmpty();
         }

@@ -14,39 +14,39 @@ import java.util.Map;
 class ConsumerPrioritiesTest {
 
     @Test
-    void othersGetWhatTheFirstCannotTake(Amqp amqp) throws Exception {
+    void lowerPriorityConsumersGetMessagesWhileTheHighestIsFull(AmqpTestContext amqp) throws Exception {
         Channel publisher = amqp.channel();
         String queue = amqp.queue(publisher);
         Channel low = amqp.channel();
         Channel high = amqp.channel();
         low.basicQos(10);
         high.basicQos(3);
-        Inbox second = Inbox.on(low, queue);
-        Inbox first = Inbox.on(high, queue, false, Map.of("x-priority", 10));
-        Amqp.send(publisher, queue, "a", "b", "c", "d", "e");
+        RecordingConsumer second = RecordingConsumer.on(low, queue);
+        RecordingConsumer first = RecordingConsumer.on(high, queue, false, Map.of("x-priority", 10));
+        AmqpTestContext.send(publisher, queue, "a", "b", "c", "d", "e");
         assertThat(first.nextTexts(3)).containsExactly("a", "b", "c");
         assertThat(second.nextTexts(2)).containsExactly("d", "e");
         assertThat(first.isEmpty()).isTrue();
     }
 
     @Test
-    void aNegativePriorityIsBelowTheUsual(Amqp amqp) throws Exception {
+    void negativePriorityIsBelowTheDefault(AmqpTestContext amqp) throws Exception {
         Channel publisher = amqp.channel();
         String queue = amqp.queue(publisher);
-        Inbox last = Inbox.on(amqp.channel(), queue, false, Map.of("x-priority", -1));
-        Inbox usual = Inbox.on(amqp.channel(), queue);
-        Amqp.send(publisher, queue, "a", "b", "c");
+        RecordingConsumer last = RecordingConsumer.on(amqp.channel(), queue, false, Map.of("x-priority", -1));
+        RecordingConsumer usual = RecordingConsumer.on(amqp.channel(), queue);
+        AmqpTestContext.send(publisher, queue, "a", "b", "c");
         assertThat(usual.nextTexts(3)).isEqualTo(List.of("a", "b", "c"));
         assertThat(last.isEmpty()).isTrue();
     }
 
     @Test
-    void aPriorityThatIsNoNumberIsRefused(Amqp amqp) throws Exception {
+    void nonNumericPriorityIsRejected(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        ClosedBy.verify(
-                ClosedBy.channel(406, "PRECONDITION_FAILED"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "PRECONDITION_FAILED"),
                 channel,
-                () -> Inbox.on(channel, queue, false, Map.of("x-priority", "high")));
+                () -> RecordingConsumer.on(channel, queue, false, Map.of("x-priority", "high")));
     }
 }

@@ -16,50 +16,50 @@ import java.util.Map;
 /// What happens to a consumer that never acknowledges.
 @AmqpTest
 class ConsumerTimeoutTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    void aConsumerThatDoesNotAcknowledgeInTimeLosesItsChannelAndTheMessageComesBack(Amqp amqp)
+    void ackTimeoutClosesTheChannelAndRequeuesTheMessage(AmqpTestContext amqp)
             throws Exception {
         Channel healthy = amqp.channel();
         Channel stuck = amqp.channel();
         String queue = amqp.queue(healthy, Map.of("x-consumer-timeout", 1_000));
-        Inbox inbox = Inbox.on(stuck, queue);
-        Amqp.send(healthy, queue, "a", "b");
+        RecordingConsumer inbox = RecordingConsumer.on(stuck, queue);
+        AmqpTestContext.send(healthy, queue, "a", "b");
         inbox.nextTexts(2);
 
-        Conditions.await("the channel to be closed", SOON, () -> !stuck.isOpen());
+        Conditions.await("the channel to be closed", TIMEOUT, () -> !stuck.isOpen());
 
-        ShutdownSignalException why = stuck.getCloseReason();
-        assertThat(why.getReason()).isInstanceOf(AMQP.Channel.Close.class);
-        AMQP.Channel.Close close = (AMQP.Channel.Close) why.getReason();
+        ShutdownSignalException reason = stuck.getCloseReason();
+        assertThat(reason.getReason()).isInstanceOf(AMQP.Channel.Close.class);
+        AMQP.Channel.Close close = (AMQP.Channel.Close) reason.getReason();
         assertThat(close.getReplyCode()).isEqualTo(406);
         assertThat(close.getReplyText())
                 .startsWith("PRECONDITION_FAILED - delivery acknowledgement on channel ")
                 .contains(" timed out. Timeout value used: 1000 ms.");
         assertThat(stuck.getConnection().isOpen()).isTrue();
-        Amqp.awaitReady(healthy, queue, 2);
+        AmqpTestContext.awaitReady(healthy, queue, 2);
         assertThat(healthy.basicGet(queue, true).getEnvelope().isRedeliver()).isTrue();
     }
 
     @Test
-    void whoAcknowledgesInTimeGoesOn(Amqp amqp) throws Exception {
+    void consumerThatAcksInTimeKeepsItsChannel(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         Channel stuck = amqp.channel();
         // Longer than any pause before the acknowledgement.
         Map<String, Object> arguments = Map.of("x-consumer-timeout", 8_000);
         String queue = amqp.queue(channel, arguments);
         String clock = amqp.queue(channel, arguments);
-        Inbox inbox = Inbox.on(channel, queue);
-        Amqp.send(channel, queue, "a");
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
+        AmqpTestContext.send(channel, queue, "a");
         channel.basicAck(inbox.next().getEnvelope().getDeliveryTag(), false);
         // One that is late shows that the time of the other queue has passed as well.
-        Inbox late = Inbox.on(stuck, clock);
-        Amqp.send(channel, clock, "x");
+        RecordingConsumer late = RecordingConsumer.on(stuck, clock);
+        AmqpTestContext.send(channel, clock, "x");
         late.next();
-        Conditions.await("the time-out to pass", SOON, () -> !stuck.isOpen());
+        Conditions.await("the time-out to pass", TIMEOUT, () -> !stuck.isOpen());
 
-        Amqp.send(channel, queue, "b");
+        AmqpTestContext.send(channel, queue, "b");
         assertThat(inbox.nextText()).isEqualTo("b");
         assertThat(channel.isOpen()).isTrue();
     }

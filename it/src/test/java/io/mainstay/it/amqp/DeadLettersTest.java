@@ -22,7 +22,7 @@ class DeadLettersTest {
 
     /// A queue whose dead letters go to another one through the default exchange.
     private static String queueTo(
-            Amqp amqp, Channel channel, String target, Map<String, Object> more) throws Exception {
+            AmqpTestContext amqp, Channel channel, String target, Map<String, Object> more) throws Exception {
         Map<String, Object> arguments = new HashMap<>(more);
         arguments.put("x-dead-letter-exchange", "");
         arguments.put("x-dead-letter-routing-key", target);
@@ -31,7 +31,7 @@ class DeadLettersTest {
 
     private static void reject(Channel channel, String queue) {
         GetResponse got =
-                Conditions.awaitValue("a message", Amqp.SOON, () -> channel.basicGet(queue, false));
+                Conditions.awaitValue("a message", AmqpTestContext.TIMEOUT, () -> channel.basicGet(queue, false));
         try {
             channel.basicReject(got.getEnvelope().getDeliveryTag(), false);
         } catch (java.io.IOException e) {
@@ -45,7 +45,7 @@ class DeadLettersTest {
     }
 
     @Test
-    void deathsThatNobodyCountedAreForgotten(Amqp amqp) throws Exception {
+    void deathEntriesWithoutACountAreDropped(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String dead = amqp.queue(channel);
         String queue = queueTo(amqp, channel, dead, Map.of());
@@ -54,15 +54,15 @@ class DeadLettersTest {
                 new BasicProperties.Builder()
                         .headers(Map.of("x-death", List.of(early, early)))
                         .build();
-        Amqp.publish(channel, "", queue, sent, "m");
+        AmqpTestContext.publish(channel, "", queue, sent, "m");
         reject(channel, queue);
-        assertThat(deaths(Amqp.take(channel, dead)))
+        assertThat(deaths(AmqpTestContext.take(channel, dead)))
                 .singleElement()
                 .satisfies(death -> assertThat(death.get("queue")).hasToString(queue));
     }
 
     @Test
-    void aRejectedMessageTellsItsDeath(Amqp amqp) throws Exception {
+    void rejectedMessageCarriesDeathHeaders(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String dead = amqp.queue(channel);
         String queue = queueTo(amqp, channel, dead, Map.of());
@@ -72,11 +72,11 @@ class DeadLettersTest {
                         .headers(Map.of("mine", 1))
                         .deliveryMode(2)
                         .build();
-        Amqp.publish(channel, "", queue, sent, "m");
+        AmqpTestContext.publish(channel, "", queue, sent, "m");
         reject(channel, queue);
 
-        GetResponse got = Amqp.take(channel, dead);
-        assertThat(Amqp.text(got)).isEqualTo("m");
+        GetResponse got = AmqpTestContext.take(channel, dead);
+        assertThat(AmqpTestContext.text(got)).isEqualTo("m");
         assertThat(got.getEnvelope().getRoutingKey()).isEqualTo(dead);
         assertThat(got.getProps().getMessageId()).isEqualTo("id");
         Map<String, Object> headers = got.getProps().getHeaders();
@@ -95,13 +95,13 @@ class DeadLettersTest {
     }
 
     @Test
-    void anExpiredMessageLosesItsTimeAndRemembersIt(Amqp amqp) throws Exception {
+    void expiredMessageLosesItsExpirationAndRecordsTheOriginal(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String dead = amqp.queue(channel);
         String queue = queueTo(amqp, channel, dead, Map.of());
         BasicProperties sent = new BasicProperties.Builder().expiration("50").build();
-        Amqp.publish(channel, "", queue, sent, "m");
-        GetResponse got = Amqp.take(channel, dead);
+        AmqpTestContext.publish(channel, "", queue, sent, "m");
+        GetResponse got = AmqpTestContext.take(channel, dead);
         assertThat(got.getProps().getExpiration()).isNull();
         Map<String, Object> death = deaths(got).getFirst();
         assertThat(death.get("reason")).hasToString("expired");
@@ -109,45 +109,45 @@ class DeadLettersTest {
     }
 
     @Test
-    void aMessageOfAQueueWithATimeGoesToo(Amqp amqp) throws Exception {
+    void messageExpiredByQueueTtlIsDeadLettered(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String dead = amqp.queue(channel);
         String queue = queueTo(amqp, channel, dead, Map.of("x-message-ttl", 50));
-        Amqp.send(channel, queue, "a", "b", "c");
-        Amqp.awaitReady(channel, dead, 3);
-        assertThat(Amqp.drain(channel, dead)).containsExactly("a", "b", "c");
+        AmqpTestContext.send(channel, queue, "a", "b", "c");
+        AmqpTestContext.awaitReady(channel, dead, 3);
+        assertThat(AmqpTestContext.drain(channel, dead)).containsExactly("a", "b", "c");
     }
 
     @Test
-    void surplusMessagesGoFromTheHead(Amqp amqp) throws Exception {
+    void overflowIsDeadLetteredFromTheHead(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String dead = amqp.queue(channel);
         String queue = queueTo(amqp, channel, dead, Map.of("x-max-length", 2));
-        Amqp.send(channel, queue, "a", "b", "c");
-        GetResponse got = Amqp.take(channel, dead);
-        assertThat(Amqp.text(got)).isEqualTo("a");
+        AmqpTestContext.send(channel, queue, "a", "b", "c");
+        GetResponse got = AmqpTestContext.take(channel, dead);
+        assertThat(AmqpTestContext.text(got)).isEqualTo("a");
         assertThat(deaths(got).getFirst().get("reason")).hasToString("maxlen");
-        assertThat(Amqp.drain(channel, queue)).containsExactly("b", "c");
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("b", "c");
     }
 
     @Test
-    void withoutAKeyOfItsOwnTheMessagesKeyIsKept(Amqp amqp) throws Exception {
+    void originalRoutingKeyIsKeptWithoutADeadLetterKey(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchange(channel, "topic");
         String dead = amqp.boundQueue(channel, exchange, "order.*");
         String queue = amqp.queue(channel, Map.of("x-dead-letter-exchange", exchange));
         String entry = amqp.exchange(channel, "topic");
         channel.queueBind(queue, entry, "#");
-        Amqp.publish(channel, entry, "order.paid", MessageProperties.MINIMAL_BASIC, "m");
+        AmqpTestContext.publish(channel, entry, "order.paid", MessageProperties.MINIMAL_BASIC, "m");
         reject(channel, queue);
-        GetResponse got = Amqp.take(channel, dead);
+        GetResponse got = AmqpTestContext.take(channel, dead);
         assertThat(got.getEnvelope().getExchange()).isEqualTo(exchange);
         assertThat(got.getEnvelope().getRoutingKey()).isEqualTo("order.paid");
         assertThat(deaths(got).getFirst().get("exchange")).hasToString(entry);
     }
 
     @Test
-    void deathsOfOneKindAreCounted(Amqp amqp) throws Exception {
+    void deathsOfOneKindAreCounted(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String retry = amqp.queueName();
         String work = queueTo(amqp, channel, retry, Map.of());
@@ -163,11 +163,11 @@ class DeadLettersTest {
                         work,
                         "x-message-ttl",
                         20));
-        Amqp.send(channel, work, "m");
+        AmqpTestContext.send(channel, work, "m");
         for (int i = 0; i < 3; i++) {
             reject(channel, work);
         }
-        GetResponse got = Amqp.take(channel, work);
+        GetResponse got = AmqpTestContext.take(channel, work);
         assertThat(deaths(got)).hasSize(2);
         // The latest kind of death is the first.
         assertThat(deaths(got).get(0).get("reason")).hasToString("expired");
@@ -178,8 +178,8 @@ class DeadLettersTest {
     }
 
     @Test
-    void aMessageThatGoesRoundWithoutARejectionIsDropped(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void deadLetterCycleWithoutARejectionDropsTheMessage(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String watch = amqp.queue(channel);
         String queue = amqp.queueName();
         channel.queueDeclare(
@@ -194,34 +194,34 @@ class DeadLettersTest {
                         queue,
                         "x-message-ttl",
                         20));
-        Amqp.store(channel, queue, "m");
-        Amqp.awaitReady(channel, queue, 0);
-        Amqp.publish(
+        AmqpTestContext.sendConfirmed(channel, queue, "m");
+        AmqpTestContext.awaitReady(channel, queue, 0);
+        AmqpTestContext.publish(
                 channel,
                 "",
                 watch,
                 new BasicProperties.Builder().expiration("200").build(),
                 "clock");
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
-        Amqp.awaitReady(channel, watch, 0);
-        assertThat(Amqp.ready(channel, queue)).isZero();
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
+        AmqpTestContext.awaitReady(channel, watch, 0);
+        assertThat(AmqpTestContext.readyCount(channel, queue)).isZero();
     }
 
     @Test
-    void anExchangeThatIsMissingSwallowsThem(Amqp amqp) throws Exception {
+    void missingDeadLetterExchangeDropsMessages(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of("x-dead-letter-exchange", amqp.exchangeName()));
-        Amqp.send(channel, queue, "m");
+        AmqpTestContext.send(channel, queue, "m");
         reject(channel, queue);
         assertThat(channel.basicGet(queue, true)).isNull();
         assertThat(channel.isOpen()).isTrue();
     }
 
     @Test
-    void aKeyWithoutAnExchangeIsRefused(Amqp amqp) throws Exception {
+    void aKeyWithoutAnExchangeIsRejected(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "x-dead-letter-routing-key"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "x-dead-letter-routing-key"),
                 channel,
                 () -> amqp.queue(channel, Map.of("x-dead-letter-routing-key", "k")));
     }

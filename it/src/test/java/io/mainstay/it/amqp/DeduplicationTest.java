@@ -25,42 +25,42 @@ import java.util.Map;
 class DeduplicationTest {
 
     @BeforeEach
-    void onOurBrokerOnly(Broker broker) {
+    void onOurBrokerOnly(BrokerFixture broker) {
         assumeTrue(broker.isMainstay(), "RabbitMQ has nothing of the kind for AMQP");
     }
 
     @Test
-    void whatComesAgainIsConfirmedAndNotThereTwice(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void duplicateIsConfirmedAndNotEnqueued(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String queue = amqp.queue(channel);
         for (int sequence : new int[] {1, 2, 2, 1, 3, 1, 2, 3}) {
             publish(channel, "", queue, "orders", sequence);
         }
         publish(channel, "", queue, "others", 1);
-        Amqp.store(channel, queue, "plain", "plain");
-        assertThat(Amqp.drain(channel, queue))
+        AmqpTestContext.sendConfirmed(channel, queue, "plain", "plain");
+        assertThat(AmqpTestContext.drain(channel, queue))
                 .containsExactly("orders 1", "orders 2", "orders 3", "others 1", "plain", "plain");
         publish(channel, "", queue, "orders", 3);
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
-        assertThat(Amqp.ready(channel, queue)).isZero();
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
+        assertThat(AmqpTestContext.readyCount(channel, queue)).isZero();
     }
 
     @Test
-    void channelsOfOnePublisherMayOvertakeOneAnother(Amqp amqp) throws Exception {
-        Channel one = amqp.confirming();
-        Channel other = amqp.confirming();
+    void channelsOfOnePublisherMayOvertakeOneAnother(AmqpTestContext amqp) throws Exception {
+        Channel one = amqp.confirmChannel();
+        Channel other = amqp.confirmChannel();
         String queue = amqp.queue(one);
         publish(one, "", queue, "orders", 2_000);
-        one.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        one.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         publish(other, "", queue, "orders", 1_999);
         publish(other, "", queue, "orders", 2_000);
-        other.waitForConfirmsOrDie(Amqp.SOON.toMillis());
-        assertThat(Amqp.drain(one, queue)).containsExactly("orders 2000", "orders 1999");
+        other.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
+        assertThat(AmqpTestContext.drain(one, queue)).containsExactly("orders 2000", "orders 1999");
     }
 
     @Test
-    void eachQueueKnowsForItself(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void eachQueueDeduplicatesSeparately(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String exchange = amqp.exchange(channel, "fanout");
         List<String> queues = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
@@ -69,29 +69,29 @@ class DeduplicationTest {
         publish(channel, exchange, "", "orders", 1);
         String late = amqp.boundQueue(channel, exchange, "");
         publish(channel, exchange, "", "orders", 1);
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         queues.add(late);
         for (String queue : queues) {
-            assertThat(Amqp.drain(channel, queue)).as(queue).containsExactly("orders 1");
+            assertThat(AmqpTestContext.drain(channel, queue)).as(queue).containsExactly("orders 1");
         }
     }
 
     @Test
-    void theTwoHeadersAreNoPartOfTheMessage(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void deduplicationHeadersAreStripped(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String queue = amqp.queue(channel);
         Map<String, Object> headers = headers("orders", 1);
         headers.put("x-mine", "kept");
-        channel.basicPublish("", queue, properties(headers), Amqp.bytes("m"));
-        GetResponse got = Amqp.take(channel, queue);
+        channel.basicPublish("", queue, properties(headers), AmqpTestContext.bytes("m"));
+        GetResponse got = AmqpTestContext.take(channel, queue);
         assertThat(got.getProps().getHeaders()).containsOnlyKeys("x-mine");
         // So who passes it on with its headers does not publish in the name of another.
         channel.basicPublish("", queue, got.getProps(), got.getBody());
-        assertThat(Amqp.takeText(channel, queue)).isEqualTo("m");
+        assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("m");
     }
 
     @Test
-    void transactionsAndRollbacksCountAsWhatTheyAre(Amqp amqp) throws Exception {
+    void onlyCommittedPublishesCountForDeduplication(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         channel.txSelect();
@@ -104,13 +104,13 @@ class DeduplicationTest {
         publish(channel, "", queue, "orders", 1);
         publish(channel, "", queue, "orders", 3);
         channel.txCommit();
-        assertThat(Amqp.drain(amqp.channel(), queue))
+        assertThat(AmqpTestContext.drain(amqp.channel(), queue))
                 .containsExactly("orders 1", "orders 2", "orders 3");
     }
 
     @Test
-    void largeMessagesInPieces(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void chunkedMessagesAreDeduplicated(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String queue = amqp.queue(channel);
         byte[] body = new byte[3 << 20];
         for (int i = 0; i < 3; i++) {
@@ -119,17 +119,17 @@ class DeduplicationTest {
         }
         Arrays.fill(body, (byte) 7);
         channel.basicPublish("", queue, properties(headers("orders", 2)), body);
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
-        byte[] first = Amqp.take(channel, queue).getBody();
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
+        byte[] first = AmqpTestContext.take(channel, queue).getBody();
         assertThat(first).hasSameSizeAs(body);
         assertThat(first[0]).isZero();
-        assertThat(Amqp.take(channel, queue).getBody()).isEqualTo(body);
-        assertThat(Amqp.ready(channel, queue)).isZero();
+        assertThat(AmqpTestContext.take(channel, queue).getBody()).isEqualTo(body);
+        assertThat(AmqpTestContext.readyCount(channel, queue)).isZero();
     }
 
     @Test
-    void aDelayedExchangeTakesEachOnceAndDeliversInTheOrderOfTimes(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void delayedExchangeDeduplicatesAndDeliversInDueOrder(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String exchange =
                 amqp.exchange(channel, "x-delayed-message", Map.of("x-delayed-type", "fanout"));
         String queue = amqp.boundQueue(channel, exchange, "");
@@ -139,28 +139,28 @@ class DeduplicationTest {
             delayed(channel, exchange, "orders", 10_000, 100);
             delayed(channel, exchange, "orders", 1, 30_000);
         }
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
-        assertThat(Amqp.takeText(channel, queue)).isEqualTo("orders 10000");
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
+        assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("orders 10000");
     }
 
     @Test
-    void whatWasDeliveredAfterADelayIsNotDelayedAgain(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void duplicateOfADeliveredDelayedMessageIsDropped(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String exchange =
                 amqp.exchange(channel, "x-delayed-message", Map.of("x-delayed-type", "fanout"));
         String queue = amqp.boundQueue(channel, exchange, "");
         delayed(channel, exchange, "orders", 1, 1);
-        assertThat(Amqp.takeText(channel, queue)).isEqualTo("orders 1");
+        assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("orders 1");
         delayed(channel, exchange, "orders", 1, 1);
         delayed(channel, exchange, "orders", 2, 1);
-        assertThat(Amqp.takeText(channel, queue)).isEqualTo("orders 2");
-        assertThat(Amqp.ready(channel, queue)).isZero();
+        assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("orders 2");
+        assertThat(AmqpTestContext.readyCount(channel, queue)).isZero();
     }
 
     /// A message that dies twice is two letters, whatever its publisher said when it published.
     @Test
-    void deadLettersAreNotTakenForDuplicates(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void deadLettersAreNotTakenForDuplicates(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String dead = amqp.queue(channel);
         Map<String, Object> arguments =
                 Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", dead);
@@ -169,44 +169,44 @@ class DeduplicationTest {
         publish(channel, "", first, "orders", 1);
         publish(channel, "", second, "orders", 1);
         publish(channel, "", dead, "orders", 1);
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         reject(channel, first);
         reject(channel, second);
-        Amqp.awaitReady(channel, dead, 3);
+        AmqpTestContext.awaitReady(channel, dead, 3);
     }
 
     @Test
-    void aQueueThatRefusesHasNotGotIt(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void nackedMessageCanBePublishedAgain(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String queue =
                 amqp.queue(channel, Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
         publish(channel, "", queue, "orders", 1);
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isTrue();
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isTrue();
         publish(channel, "", queue, "orders", 2);
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isFalse();
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isFalse();
         publish(channel, "", queue, "orders", 1);
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isTrue();
-        assertThat(Amqp.drain(channel, queue)).containsExactly("orders 1");
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isTrue();
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("orders 1");
         // What was just taken counts for a moment more.
         Conditions.await(
                 "the refused number is taken",
-                Amqp.SOON,
+                AmqpTestContext.TIMEOUT,
                 () -> {
                     publish(channel, "", queue, "orders", 2);
-                    return channel.waitForConfirms(Amqp.SOON.toMillis());
+                    return channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis());
                 });
-        assertThat(Amqp.drain(channel, queue)).containsExactly("orders 2");
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("orders 2");
     }
 
     @Test
-    void streamsTakeEachOnceToo(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void streamsDeduplicateToo(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String stream = amqp.queue(channel, Map.of("x-queue-type", "stream"));
         for (int sequence : new int[] {1, 2, 1, 2, 3}) {
             publish(channel, "", stream, "orders", sequence);
         }
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
-        assertThat(Amqp.ready(channel, stream)).isEqualTo(3);
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
+        assertThat(AmqpTestContext.readyCount(channel, stream)).isEqualTo(3);
     }
 
     @ParameterizedTest
@@ -220,15 +220,15 @@ class DeduplicationTest {
                 "1 | 1    | header 'x-deduplication-publisher' is of type long",
                 "''| 1    | header 'x-deduplication-publisher' has 0 bytes, allowed: 1 to 255",
             })
-    void impossibleValuesAreRefused(String publisher, String sequence, String error, Amqp amqp)
+    void invalidHeaderValuesAreRejected(String publisher, String sequence, String error, AmqpTestContext amqp)
             throws Exception {
         Channel channel = amqp.channel();
         Map<String, Object> headers = new HashMap<>();
         putTyped(headers, "x-deduplication-publisher", publisher);
         putTyped(headers, "x-deduplication-sequence", sequence);
         channel.basicPublish("", "nowhere", properties(headers), new byte[0]);
-        ClosedBy.verify(
-                ClosedBy.channel(406, "invalid message: " + error),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "invalid message: " + error),
                 channel,
                 () -> channel.queueDeclarePassive("nowhere"));
     }
@@ -247,7 +247,7 @@ class DeduplicationTest {
     private static void publish(
             Channel channel, String exchange, String key, String publisher, long sequence)
             throws Exception {
-        Amqp.publish(
+        AmqpTestContext.publish(
                 channel,
                 exchange,
                 key,
@@ -260,7 +260,7 @@ class DeduplicationTest {
             throws Exception {
         Map<String, Object> headers = headers(publisher, sequence);
         headers.put("x-delay", delayMs);
-        Amqp.publish(channel, exchange, "", properties(headers), publisher + " " + sequence);
+        AmqpTestContext.publish(channel, exchange, "", properties(headers), publisher + " " + sequence);
     }
 
     private static Map<String, Object> headers(String publisher, long sequence) {

@@ -28,7 +28,7 @@ class DelayedMessagesTest {
     private static final long AN_HOUR_MS = 3_600_000;
 
     @BeforeEach
-    void needsThePlugin(Broker broker) {
+    void needsThePlugin(BrokerFixture broker) {
         assumeTrue(broker.isMainstay(), "the broker may lack the plug-in");
     }
 
@@ -42,19 +42,19 @@ class DelayedMessagesTest {
 
     private static void publish(Channel channel, String exchange, Object delayMs, String text)
             throws Exception {
-        Amqp.publish(channel, exchange, "k", delayed(delayMs), text);
+        AmqpTestContext.publish(channel, exchange, "k", delayed(delayMs), text);
     }
 
-    private static String exchange(Amqp amqp, Channel channel, String type) throws IOException {
+    private static String exchange(AmqpTestContext amqp, Channel channel, String type) throws IOException {
         return amqp.exchange(channel, "x-delayed-message", Map.of("x-delayed-type", type));
     }
 
     @Test
-    void messagesComeInTheOrderOfTheirTimes(Amqp amqp) throws Exception {
+    void messagesArriveInDueOrder(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = exchange(amqp, channel, "direct");
         String queue = amqp.boundQueue(channel, exchange, "k");
-        Inbox inbox = Inbox.on(channel, queue, true, Map.of());
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue, true, Map.of());
         // So that all times begin at once.
         channel.txSelect();
         publish(channel, exchange, 1_500, "last");
@@ -67,10 +67,10 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void noMessageComesEarlyAndItsDelayIsNegatedWhenItComes(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void noMessageComesEarlyAndItsDelayIsNegatedWhenItComes(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String exchange = exchange(amqp, channel, "fanout");
-        Inbox inbox = Inbox.on(channel, amqp.boundQueue(channel, exchange, ""), true, Map.of());
+        RecordingConsumer inbox = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, ""), true, Map.of());
         // Typed as clients send them: integers, text, a fraction.
         List<Object> delays = List.of(100, 200L, (short) 300, "400", 500.9d, 600.0f);
         List<Object> negated = List.of(-100, -200L, (short) -300, -400L, -500L, -600L);
@@ -89,31 +89,31 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void whatHasNoDelayIsRoutedAtOnceAndReturnedIfNoQueueTakesIt(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void messageWithoutDelayIsRoutedAtOnceAndReturnedIfUnroutable(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String exchange = exchange(amqp, channel, "direct");
-        Inbox inbox = Inbox.on(channel, amqp.boundQueue(channel, exchange, "k"), true, Map.of());
+        RecordingConsumer inbox = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, "k"), true, Map.of());
         AtomicInteger returned = new AtomicInteger();
         channel.addReturnListener(message -> returned.incrementAndGet());
         List<Object> none = List.of(0, -5, "soon", true, Long.MIN_VALUE);
         for (Object delay : none) {
             publish(channel, exchange, delay, "at once");
-            channel.basicPublish(exchange, "nobody", true, delayed(delay), Amqp.bytes("back"));
+            channel.basicPublish(exchange, "nobody", true, delayed(delay), AmqpTestContext.bytes("back"));
         }
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         assertThat(inbox.nextTexts(none.size())).containsOnly("at once");
         assertThat(returned.get()).isEqualTo(none.size());
 
-        channel.basicPublish(exchange, "nobody", true, delayed(1), Amqp.bytes("gone"));
+        channel.basicPublish(exchange, "nobody", true, delayed(1), AmqpTestContext.bytes("gone"));
         publish(channel, exchange, 50, "the last one");
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         assertThat(inbox.nextText()).isEqualTo("the last one");
         assertThat(returned.get()).as("what waited is not returned").isEqualTo(none.size());
     }
 
     @Test
-    void bindingsOfTheMomentWhenItIsDueDecide(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void bindingsAreEvaluatedAtTheDueTime(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String exchange = exchange(amqp, channel, "topic");
         String early = amqp.boundQueue(channel, exchange, "a.*");
         // Longer than all that follows takes, with any pause.
@@ -121,30 +121,30 @@ class DelayedMessagesTest {
                 headers(Map.of("x-delay", 8_000, "CC", List.of("x.y"), "BCC", List.of("z.z")));
         String front = amqp.exchange(channel, "fanout");
         channel.exchangeBind(exchange, front, "");
-        Amqp.publish(channel, exchange, "a.b", copied, "m");
-        Amqp.publish(channel, front, "a.b", copied, "m");
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        AmqpTestContext.publish(channel, exchange, "a.b", copied, "m");
+        AmqpTestContext.publish(channel, front, "a.b", copied, "m");
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         channel.queueUnbind(early, exchange, "a.*");
-        Inbox main = Inbox.on(channel, amqp.boundQueue(channel, exchange, "#.b"), true, Map.of());
-        Inbox cc = Inbox.on(channel, amqp.boundQueue(channel, exchange, "x.*"), true, Map.of());
-        Inbox bcc = Inbox.on(channel, amqp.boundQueue(channel, exchange, "z.*"), true, Map.of());
-        for (Inbox inbox : List.of(main, cc, bcc)) {
+        RecordingConsumer main = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, "#.b"), true, Map.of());
+        RecordingConsumer cc = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, "x.*"), true, Map.of());
+        RecordingConsumer bcc = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, "z.*"), true, Map.of());
+        for (RecordingConsumer inbox : List.of(main, cc, bcc)) {
             assertThat(inbox.next().getProperties().getHeaders()).doesNotContainKey("BCC");
             assertThat(inbox.next().getProperties().getHeaders()).doesNotContainKey("BCC");
         }
-        assertThat(Amqp.ready(channel, early)).isZero();
+        assertThat(AmqpTestContext.readyCount(channel, early)).isZero();
     }
 
     @Test
-    void exchangesInARowWaitOnceAndQueuesBesideThemNot(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void chainedExchangesDelayOnceAndOtherQueuesAreNotDelayed(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String first = amqp.exchange(channel, "fanout");
         String second = exchange(amqp, channel, "fanout");
         String third = exchange(amqp, channel, "fanout");
         channel.exchangeBind(second, first, "");
         channel.exchangeBind(third, second, "");
-        Inbox beside = Inbox.on(channel, amqp.boundQueue(channel, first, ""), true, Map.of());
-        Inbox behind = Inbox.on(channel, amqp.boundQueue(channel, third, ""), true, Map.of());
+        RecordingConsumer beside = RecordingConsumer.on(channel, amqp.boundQueue(channel, first, ""), true, Map.of());
+        RecordingConsumer behind = RecordingConsumer.on(channel, amqp.boundQueue(channel, third, ""), true, Map.of());
         long begun = System.currentTimeMillis();
         publish(channel, first, 400, "m");
         assertThat(beside.next().getProperties().getHeaders().get("x-delay")).isEqualTo(400);
@@ -155,24 +155,24 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void aRejectedMessageIsTriedAgainLater(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void aRejectedMessageIsTriedAgainLater(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String retry = exchange(amqp, channel, "fanout");
         String work = amqp.queue(channel, Map.of("x-dead-letter-exchange", retry));
-        Inbox again = Inbox.on(channel, amqp.boundQueue(channel, retry, ""), true, Map.of());
-        Amqp.publish(channel, "", work, delayed(300), "m");
+        RecordingConsumer again = RecordingConsumer.on(channel, amqp.boundQueue(channel, retry, ""), true, Map.of());
+        AmqpTestContext.publish(channel, "", work, delayed(300), "m");
         long begun = System.currentTimeMillis();
-        var got = Conditions.awaitValue("the message", Amqp.SOON, () -> channel.basicGet(work, false));
+        var got = Conditions.awaitValue("the message", AmqpTestContext.TIMEOUT, () -> channel.basicGet(work, false));
         channel.basicReject(got.getEnvelope().getDeliveryTag(), false);
         assertThat(again.nextText()).isEqualTo("m");
         assertThat(System.currentTimeMillis() - begun).isGreaterThanOrEqualTo(300);
     }
 
     @Test
-    void transactionsAndLargeMessagesWaitToo(Amqp amqp) throws Exception {
+    void transactionsAndLargeMessagesWaitToo(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = exchange(amqp, channel, "direct");
-        Inbox inbox = Inbox.on(channel, amqp.boundQueue(channel, exchange, "k"), true, Map.of());
+        RecordingConsumer inbox = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, "k"), true, Map.of());
         channel.txSelect();
         publish(channel, exchange, 300, "rolled back");
         channel.txRollback();
@@ -180,17 +180,17 @@ class DelayedMessagesTest {
         channel.txCommit();
         assertThat(inbox.nextText()).isEqualTo("committed");
 
-        Channel plain = amqp.confirming();
+        Channel plain = amqp.confirmChannel();
         byte[] body = new byte[3 << 20];
         new Random(1).nextBytes(body);
         plain.basicPublish(exchange, "k", delayed(200), body);
-        plain.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        plain.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         assertThat(inbox.next().getBody()).isEqualTo(body);
     }
 
     @Test
-    void itsTimeToLiveBeginsWhenItIsRouted(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void itsTimeToLiveBeginsWhenItIsRouted(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String exchange = exchange(amqp, channel, "direct");
         String dead = amqp.queue(channel);
         String queue =
@@ -204,16 +204,16 @@ class DelayedMessagesTest {
                         .expiration("100")
                         .build();
         long begun = System.currentTimeMillis();
-        Amqp.publish(channel, exchange, "k", shortLived, "m");
-        assertThat(Amqp.takeText(channel, dead)).isEqualTo("m");
+        AmqpTestContext.publish(channel, exchange, "k", shortLived, "m");
+        assertThat(AmqpTestContext.takeText(channel, dead)).isEqualTo("m");
         assertThat(System.currentTimeMillis() - begun).isGreaterThanOrEqualTo(500);
     }
 
     @Test
-    void manyComeInOrderAndEachOnce(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void manyMessagesArriveInOrderAndOnce(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String exchange = exchange(amqp, channel, "direct");
-        Inbox inbox = Inbox.on(channel, amqp.boundQueue(channel, exchange, "k"), true, Map.of());
+        RecordingConsumer inbox = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, "k"), true, Map.of());
         int count = 20_000;
         Random random = new Random(7);
         // Far enough apart that it does not matter when each is published.
@@ -224,7 +224,7 @@ class DelayedMessagesTest {
             due.put(Integer.toString(i), at);
             publish(channel, exchange, at - System.currentTimeMillis(), Integer.toString(i));
         }
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         List<String> texts = inbox.nextTexts(count);
         assertThat(texts).doesNotHaveDuplicates().hasSize(count);
         long latest = 0;
@@ -238,25 +238,25 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void whatWaitsGoesWithItsExchange(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void pendingMessagesAreDeletedWithTheirExchange(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String exchange = exchange(amqp, channel, "direct");
         String queue = amqp.boundQueue(channel, exchange, "k");
         // Longer than any pause before it is deleted.
         publish(channel, exchange, 6_000, "of the first exchange");
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         channel.exchangeDelete(exchange);
         Map<String, Object> arguments = Map.of("x-delayed-type", "direct");
         channel.exchangeDeclare(exchange, "x-delayed-message", true, false, arguments);
         channel.queueBind(queue, exchange, "k");
         publish(channel, exchange, 6_500, "of the second");
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
-        assertThat(Amqp.takeText(channel, queue)).isEqualTo("of the second");
-        assertThat(Amqp.drain(channel, queue)).isEmpty();
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
+        assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("of the second");
+        assertThat(AmqpTestContext.drain(channel, queue)).isEmpty();
     }
 
     @Test
-    void theTypeThatItStandsForIsNeeded(Amqp amqp) throws Exception {
+    void delayedTypeArgumentIsRequired(AmqpTestContext amqp) throws Exception {
         List<Map<String, Object>> wrong = new ArrayList<>();
         wrong.add(Map.of());
         wrong.add(Map.of("x-delayed-type", "x-delayed-message"));

@@ -33,20 +33,20 @@ class DelayedRestartTest {
     private static final long AN_HOUR_MS = 3_600_000;
 
     /// More than stay in the heap.
-    private static final int LATER = 20_000;
+    private static final int DUE_LATER = 20_000;
 
-    private static final int SOON = 5_000;
+    private static final int DUE_SOON = 5_000;
     private static final String EXCHANGE = "delays";
     private static final String QUEUE = "arrived";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void whatWaitsIsThereAfterAKillAndComesWhenItIsDue() throws Exception {
+    void delayedMessagesSurviveAKillAndArriveWhenDue() throws Exception {
         assumeTrue(
-                System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node is restarted");
-        try (NodeProcess node = NodeProcess.start(folder)) {
-            Broker broker = Broker.of(node);
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node is restarted");
+        try (NodeProcess node = NodeProcess.start(directory)) {
+            BrokerFixture broker = BrokerFixture.of(node);
             try (Connection connection = broker.factory().newConnection()) {
                 Channel channel = connection.createChannel();
                 Map<String, Object> arguments = Map.of("x-delayed-type", "direct");
@@ -54,35 +54,35 @@ class DelayedRestartTest {
                 channel.queueDeclare(QUEUE, true, false, false, null);
                 channel.queueBind(QUEUE, EXCHANGE, "k");
                 channel.confirmSelect();
-                for (int i = 0; i < LATER; i++) {
+                for (int i = 0; i < DUE_LATER; i++) {
                     publish(channel, AN_HOUR_MS + i % 1_000, "later");
                 }
-                channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+                channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
             }
-            assertThat(waiting(node)).isEqualTo(LATER);
+            assertThat(delayedCount(node)).isEqualTo(DUE_LATER);
 
             node.kill();
             node.restart();
-            assertThat(waiting(node)).isEqualTo(LATER);
+            assertThat(delayedCount(node)).isEqualTo(DUE_LATER);
 
             Set<String> came = ConcurrentHashMap.newKeySet();
             Connection cut = broker.factory().newConnection();
             Channel publisher = cut.createChannel();
             publisher.confirmSelect();
-            for (int i = 0; i < SOON; i++) {
+            for (int i = 0; i < DUE_SOON; i++) {
                 publish(publisher, 3_000, "soon-" + i);
             }
-            publisher.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+            publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
             consume(cut, came);
-            Conditions.await("some came", Amqp.SOON, () -> came.size() > SOON / 10);
+            Conditions.await("some came", AmqpTestContext.TIMEOUT, () -> came.size() > DUE_SOON / 10);
             node.kill();
             cut.abort();
 
             node.restart();
             try (Connection connection = broker.factory().newConnection()) {
                 consume(connection, came);
-                Conditions.await("all came", Amqp.SOON, () -> came.size() == SOON);
-                Conditions.await("they are settled", Amqp.SOON, () -> waiting(node) == LATER);
+                Conditions.await("all came", AmqpTestContext.TIMEOUT, () -> came.size() == DUE_SOON);
+                Conditions.await("they are settled", AmqpTestContext.TIMEOUT, () -> delayedCount(node) == DUE_LATER);
                 connection.createChannel().exchangeDelete(EXCHANGE);
             }
         }
@@ -94,7 +94,7 @@ class DelayedRestartTest {
                         .headers(Map.of("x-delay", delayMs))
                         .deliveryMode(2)
                         .build();
-        Amqp.publish(channel, EXCHANGE, "k", properties, text);
+        AmqpTestContext.publish(channel, EXCHANGE, "k", properties, text);
     }
 
     private static void consume(Connection connection, Set<String> into) throws Exception {
@@ -103,7 +103,7 @@ class DelayedRestartTest {
                 QUEUE,
                 false,
                 (tag, delivery) -> {
-                    into.add(Amqp.text(delivery.getBody()));
+                    into.add(AmqpTestContext.text(delivery.getBody()));
                     try {
                         channel.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
                     } catch (IOException | ShutdownSignalException killed) {
@@ -114,7 +114,7 @@ class DelayedRestartTest {
     }
 
     /// What RabbitMQ's management API says.
-    private static long waiting(NodeProcess node) throws Exception {
+    private static long delayedCount(NodeProcess node) throws Exception {
         String guest = Base64.getEncoder().encodeToString("guest:guest".getBytes());
         HttpRequest request =
                 HttpRequest.newBuilder(
@@ -124,9 +124,9 @@ class DelayedRestartTest {
                         .header("Authorization", "Basic " + guest)
                         .build();
         try (HttpClient client = HttpClient.newHttpClient()) {
-            String answer = client.send(request, HttpResponse.BodyHandlers.ofString()).body();
-            Matcher found = Pattern.compile("\"messages_delayed\":(\\d+)").matcher(answer);
-            assertThat(found.find()).as(answer).isTrue();
+            String response = client.send(request, HttpResponse.BodyHandlers.ofString()).body();
+            Matcher found = Pattern.compile("\"messages_delayed\":(\\d+)").matcher(response);
+            assertThat(found.find()).as(response).isTrue();
             return Long.parseLong(found.group(1));
         }
     }

@@ -23,35 +23,35 @@ class DirectReplyToTest {
     }
 
     @Test
-    void anAnswerComesToTheConsumerOfTheAsker(Amqp amqp) throws Exception {
-        Channel asker = amqp.channel();
+    void replyReachesTheRequestersConsumer(AmqpTestContext amqp) throws Exception {
+        Channel requester = amqp.channel();
         Channel server = amqp.channel();
         String queue = amqp.queue(server);
-        Inbox answers = Inbox.on(asker, REPLY_TO, true, Map.of());
-        asker.basicPublish("", queue, request(), Amqp.bytes("question"));
+        RecordingConsumer responses = RecordingConsumer.on(requester, REPLY_TO, true, Map.of());
+        requester.basicPublish("", queue, request(), AmqpTestContext.bytes("question"));
 
-        BasicProperties got = Amqp.take(server, queue).getProps();
+        BasicProperties got = AmqpTestContext.take(server, queue).getProps();
         assertThat(got.getReplyTo()).startsWith(REPLY_TO + ".");
         server.queueDeclarePassive(got.getReplyTo());
         server.basicPublish(
                 "",
                 got.getReplyTo(),
                 new BasicProperties.Builder().correlationId(got.getCorrelationId()).build(),
-                Amqp.bytes("answer"));
-        Delivery answer = answers.next();
-        assertThat(Amqp.text(answer.getBody())).isEqualTo("answer");
-        assertThat(answer.getProperties().getCorrelationId()).isEqualTo("1");
+                AmqpTestContext.bytes("answer"));
+        Delivery response = responses.next();
+        assertThat(AmqpTestContext.text(response.getBody())).isEqualTo("answer");
+        assertThat(response.getProperties().getCorrelationId()).isEqualTo("1");
     }
 
     @Test
-    void theClientsOwnRpcUsesIt(Amqp amqp) throws Exception {
+    void clientLibraryRpcWorks(AmqpTestContext amqp) throws Exception {
         Channel serverChannel = amqp.channel();
         String queue = amqp.queue(serverChannel);
         RpcServer server =
                 new RpcServer(serverChannel, queue) {
                     @Override
                     public byte[] handleCall(byte[] body, BasicProperties reply) {
-                        return Amqp.bytes(Amqp.text(body).toUpperCase(java.util.Locale.ROOT));
+                        return AmqpTestContext.bytes(AmqpTestContext.text(body).toUpperCase(java.util.Locale.ROOT));
                     }
                 };
         Thread loop =
@@ -69,7 +69,7 @@ class DirectReplyToTest {
                         .channel(amqp.channel())
                         .exchange("")
                         .routingKey(queue)
-                        .timeout((int) Amqp.SOON.toMillis());
+                        .timeout((int) AmqpTestContext.TIMEOUT.toMillis());
         RpcClient client = new RpcClient(parameters);
         for (int i = 0; i < 100; i++) {
             assertThat(client.stringCall("call " + i)).isEqualTo("CALL " + i);
@@ -78,50 +78,50 @@ class DirectReplyToTest {
         server.terminateMainloop();
         // It would wait for the next request.
         loop.interrupt();
-        assertThat(loop.join(Amqp.SOON)).as("the server ended").isTrue();
+        assertThat(loop.join(AmqpTestContext.TIMEOUT)).as("the server ended").isTrue();
     }
 
     @Test
-    void anAnswerToNobodyIsUnroutable(Amqp amqp) throws Exception {
-        Channel asker = amqp.channel();
+    void replyWithoutARequesterIsUnroutable(AmqpTestContext amqp) throws Exception {
+        Channel requester = amqp.channel();
         Channel server = amqp.channel();
         String queue = amqp.queue(server);
-        Inbox.on(asker, REPLY_TO, true, Map.of());
-        asker.basicPublish("", queue, request(), Amqp.bytes("question"));
-        String replyTo = Amqp.take(server, queue).getProps().getReplyTo();
-        asker.close();
-        ClosedBy.verify(
-                ClosedBy.channel(404, "no queue '" + replyTo + "'"),
+        RecordingConsumer.on(requester, REPLY_TO, true, Map.of());
+        requester.basicPublish("", queue, request(), AmqpTestContext.bytes("question"));
+        String replyTo = AmqpTestContext.take(server, queue).getProps().getReplyTo();
+        requester.close();
+        ExpectedClose.verify(
+                ExpectedClose.channel(404, "no queue '" + replyTo + "'"),
                 server,
                 () -> server.queueDeclarePassive(replyTo));
     }
 
     @Test
-    void askingWithoutAConsumerIsRefused(Amqp amqp) throws Exception {
+    void requestWithoutAConsumerIsRejected(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        ClosedBy.verify(
-                ClosedBy.channel(406, "fast reply consumer does not exist"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "fast reply consumer does not exist"),
                 channel,
                 () -> channel.basicPublish("", queue, request(), new byte[0]));
     }
 
     @Test
-    void theConsumerMustNotAcknowledge(Amqp amqp) throws Exception {
+    void theConsumerMustNotAcknowledge(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "reply consumer cannot acknowledge"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "reply consumer cannot acknowledge"),
                 channel,
-                () -> Inbox.on(channel, REPLY_TO));
+                () -> RecordingConsumer.on(channel, REPLY_TO));
     }
 
     @Test
-    void oneConsumerForAChannel(Amqp amqp) throws Exception {
+    void oneConsumerForAChannel(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
-        Inbox.on(channel, REPLY_TO, true, Map.of());
-        ClosedBy.verify(
-                ClosedBy.channel(406, "reply consumer already set"),
+        RecordingConsumer.on(channel, REPLY_TO, true, Map.of());
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "reply consumer already set"),
                 channel,
-                () -> Inbox.on(channel, REPLY_TO, true, Map.of()));
+                () -> RecordingConsumer.on(channel, REPLY_TO, true, Map.of()));
     }
 }

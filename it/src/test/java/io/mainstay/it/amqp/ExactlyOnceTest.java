@@ -45,16 +45,16 @@ class ExactlyOnceTest {
     private static final String KEPT = "kept";
     private static final Pattern DUPLICATES = Pattern.compile("\"duplicates\":(\\d+)");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void eachRowIsInTheQueueOnceAndDoesItsWorkOnce() throws Exception {
-        assumeTrue(System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node is killed");
+    void eachRowIsEnqueuedOnceAndProcessedOnce() throws Exception {
+        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node is killed");
         long seed = Long.getLong("mainstay.seed", System.nanoTime());
         Random random = new Random(seed);
         DataSource database = database();
-        try (NodeProcess node = NodeProcess.start(folder)) {
-            ConnectionFactory broker = Broker.of(node).factory();
+        try (NodeProcess node = NodeProcess.start(directory)) {
+            ConnectionFactory broker = BrokerFixture.of(node).factory();
             declare(broker);
             Thread publisher = Thread.ofPlatform().start(() -> publish(broker, database));
             Thread consumer = Thread.ofPlatform().start(() -> consume(broker, database));
@@ -62,7 +62,7 @@ class ExactlyOnceTest {
                 long sent = (long) (kill - 1) * ROWS / KILLS + random.nextInt(ROWS / KILLS / 2);
                 Conditions.await(
                         sent + " rows sent (seed " + seed + ")",
-                        Amqp.SOON,
+                        AmqpTestContext.TIMEOUT,
                         () -> number(database, "select count(*) from outbox where sent") >= sent);
                 node.kill();
                 node.restart();
@@ -70,7 +70,7 @@ class ExactlyOnceTest {
             publisher.join();
             Conditions.await(
                     "all of it handled (seed " + seed + ")",
-                    Amqp.SOON,
+                    AmqpTestContext.TIMEOUT,
                     () -> number(database, "select count(*) from handled") == ROWS);
             consumer.interrupt();
             consumer.join();
@@ -159,7 +159,7 @@ class ExactlyOnceTest {
     private static List<String> kept(ConnectionFactory broker) throws Exception {
         try (var connection = broker.newConnection();
                 Channel channel = connection.createChannel()) {
-            return Amqp.drain(channel, KEPT);
+            return AmqpTestContext.drain(channel, KEPT);
         }
     }
 
@@ -177,9 +177,9 @@ class ExactlyOnceTest {
                                 URI.create(node.httpUrl() + "/api/v1/messaging/queues/" + KEPT))
                         .build();
         try (HttpClient client = HttpClient.newHttpClient()) {
-            String answer = client.send(request, BodyHandlers.ofString()).body();
-            Matcher found = DUPLICATES.matcher(answer);
-            assertThat(found.find()).as(answer).isTrue();
+            String response = client.send(request, BodyHandlers.ofString()).body();
+            Matcher found = DUPLICATES.matcher(response);
+            assertThat(found.find()).as(response).isTrue();
             return Long.parseLong(found.group(1));
         }
     }

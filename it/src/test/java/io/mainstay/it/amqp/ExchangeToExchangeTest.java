@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 class ExchangeToExchangeTest {
 
     private static void publish(Channel channel, String exchange, String key) throws Exception {
-        Amqp.publish(channel, exchange, key, MessageProperties.MINIMAL_BASIC, key);
+        AmqpTestContext.publish(channel, exchange, key, MessageProperties.MINIMAL_BASIC, key);
     }
 
     @Test
-    void aMessageGoesThroughAChainAndEachExchangeLooksAtItsKey(Amqp amqp) throws Exception {
+    void eachExchangeInAChainRoutesByTheKey(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String first = amqp.exchange(channel, "topic");
         String second = amqp.exchange(channel, "direct");
@@ -25,11 +25,11 @@ class ExchangeToExchangeTest {
         publish(channel, first, "order.paid");
         publish(channel, first, "order.sent");
         publish(channel, first, "stock.low");
-        assertThat(Amqp.drain(channel, queue)).containsExactly("order.paid");
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("order.paid");
     }
 
     @Test
-    void aQueueThatIsReachedByTwoWaysGetsAMessageOnce(Amqp amqp) throws Exception {
+    void queueReachedByTwoPathsGetsAMessageOnce(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String source = amqp.exchange(channel, "fanout");
         String left = amqp.exchange(channel, "fanout");
@@ -40,11 +40,11 @@ class ExchangeToExchangeTest {
         channel.queueBind(queue, right, "");
         channel.queueBind(queue, source, "");
         publish(channel, source, "m");
-        assertThat(Amqp.drain(channel, queue)).containsExactly("m");
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("m");
     }
 
     @Test
-    void aRingOfExchangesIsFollowedOnce(Amqp amqp) throws Exception {
+    void cycleOfExchangesIsFollowedOnce(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String one = amqp.exchange(channel, "fanout");
         String other = amqp.exchange(channel, "fanout");
@@ -52,11 +52,11 @@ class ExchangeToExchangeTest {
         channel.exchangeBind(other, one, "");
         String queue = amqp.boundQueue(channel, other, "");
         publish(channel, one, "m");
-        assertThat(Amqp.drain(channel, queue)).containsExactly("m");
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("m");
     }
 
     @Test
-    void anUnboundExchangeGetsNothing(Amqp amqp) throws Exception {
+    void anUnboundExchangeGetsNothing(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String source = amqp.exchange(channel, "direct");
         String target = amqp.exchange(channel, "fanout");
@@ -64,23 +64,23 @@ class ExchangeToExchangeTest {
         channel.exchangeUnbind(target, source, "k");
         String queue = amqp.boundQueue(channel, target, "");
         publish(channel, source, "k");
-        assertThat(Amqp.drain(channel, queue)).isEmpty();
+        assertThat(AmqpTestContext.drain(channel, queue)).isEmpty();
     }
 
     @Test
-    void whatIsNotThereIsUnbound(Amqp amqp) throws Exception {
+    void removingAMissingBindingSucceeds(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String there = amqp.exchange(channel, "direct");
         channel.exchangeUnbind(amqp.exchangeName(), there, "k");
         channel.exchangeUnbind(there, amqp.exchangeName(), "k");
-        ClosedBy.verify(
-                ClosedBy.channel(403, "operation not permitted on the default exchange"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(403, "operation not permitted on the default exchange"),
                 channel,
                 () -> channel.exchangeUnbind(there, "", "k"));
     }
 
     @Test
-    void aDeletedExchangeTakesItsBindingsAlong(Amqp amqp) throws Exception {
+    void deletingAnExchangeRemovesItsBindings(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String source = amqp.exchange(channel, "fanout");
         String target = amqp.exchange(channel, "fanout");
@@ -90,16 +90,16 @@ class ExchangeToExchangeTest {
         channel.exchangeDeclare(target, "fanout", true);
         channel.queueBind(queue, target, "");
         publish(channel, source, "m");
-        assertThat(Amqp.drain(channel, queue)).isEmpty();
+        assertThat(AmqpTestContext.drain(channel, queue)).isEmpty();
     }
 
     @Test
-    void bindingToWhatIsNotThereIsRefused(Amqp amqp) throws Exception {
+    void bindingToAMissingExchangeIsRejected(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String source = amqp.exchange(channel, "fanout");
         String missing = amqp.exchangeName();
-        ClosedBy.verify(
-                ClosedBy.channel(404, "no exchange '" + missing + "' in vhost '/'"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(404, "no exchange '" + missing + "' in vhost '/'"),
                 channel,
                 () -> channel.exchangeBind(missing, source, ""));
     }

@@ -20,37 +20,37 @@ class ExchangesTest {
     private static final BasicProperties PLAIN = MessageProperties.MINIMAL_BASIC;
 
     @Test
-    void theDefaultExchangeFindsQueuesByName(Amqp amqp) throws Exception {
+    void theDefaultExchangeFindsQueuesByName(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "hello");
-        assertThat(Amqp.takeText(channel, queue)).isEqualTo("hello");
+        AmqpTestContext.send(channel, queue, "hello");
+        assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("hello");
     }
 
     @Test
-    void aDirectExchangeComparesKeys(Amqp amqp) throws Exception {
+    void aDirectExchangeComparesKeys(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchange(channel, "direct");
         String red = amqp.boundQueue(channel, exchange, "red");
         String blue = amqp.boundQueue(channel, exchange, "blue");
         channel.queueBind(blue, exchange, "green");
         for (String key : List.of("red", "blue", "green", "Red", "")) {
-            Amqp.publish(channel, exchange, key, PLAIN, key);
+            AmqpTestContext.publish(channel, exchange, key, PLAIN, key);
         }
-        assertThat(Amqp.drain(channel, red)).containsExactly("red");
-        assertThat(Amqp.drain(channel, blue)).containsExactly("blue", "green");
+        assertThat(AmqpTestContext.drain(channel, red)).containsExactly("red");
+        assertThat(AmqpTestContext.drain(channel, blue)).containsExactly("blue", "green");
     }
 
     @Test
-    void aFanoutExchangeFindsEveryQueueOnce(Amqp amqp) throws Exception {
+    void aFanoutExchangeFindsEveryQueueOnce(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchange(channel, "fanout");
         String one = amqp.boundQueue(channel, exchange, "a");
         String other = amqp.boundQueue(channel, exchange, "");
         channel.queueBind(one, exchange, "b");
-        Amqp.publish(channel, exchange, "whatever", PLAIN, "m");
-        assertThat(Amqp.drain(channel, one)).containsExactly("m");
-        assertThat(Amqp.drain(channel, other)).containsExactly("m");
+        AmqpTestContext.publish(channel, exchange, "whatever", PLAIN, "m");
+        assertThat(AmqpTestContext.drain(channel, one)).containsExactly("m");
+        assertThat(AmqpTestContext.drain(channel, other)).containsExactly("m");
     }
 
     @ParameterizedTest
@@ -76,29 +76,29 @@ class ExchangesTest {
         "a, a.b, false",
         "a.b, A.B, false",
     })
-    void aTopicExchangeMatchesWords(String pattern, String key, boolean matches, Amqp amqp)
+    void aTopicExchangeMatchesWords(String pattern, String key, boolean matches, AmqpTestContext amqp)
             throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchange(channel, "topic");
         String queue = amqp.boundQueue(channel, exchange, pattern);
-        Amqp.publish(channel, exchange, key, PLAIN, "m");
-        assertThat(Amqp.drain(channel, queue)).hasSize(matches ? 1 : 0);
+        AmqpTestContext.publish(channel, exchange, key, PLAIN, "m");
+        assertThat(AmqpTestContext.drain(channel, queue)).hasSize(matches ? 1 : 0);
     }
 
     @Test
-    void aTopicExchangeForgetsAPatternThatIsUnbound(Amqp amqp) throws Exception {
+    void aTopicExchangeForgetsAPatternThatIsUnbound(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchange(channel, "topic");
         String queue = amqp.boundQueue(channel, exchange, "a.*");
         channel.queueBind(queue, exchange, "a.#");
         channel.queueUnbind(queue, exchange, "a.#");
-        Amqp.publish(channel, exchange, "a.b", PLAIN, "kept");
-        Amqp.publish(channel, exchange, "a.b.c", PLAIN, "gone");
-        assertThat(Amqp.drain(channel, queue)).containsExactly("kept");
+        AmqpTestContext.publish(channel, exchange, "a.b", PLAIN, "kept");
+        AmqpTestContext.publish(channel, exchange, "a.b.c", PLAIN, "gone");
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("kept");
     }
 
     @Test
-    void aHeadersExchangeComparesAllOrAny(Amqp amqp) throws Exception {
+    void aHeadersExchangeComparesAllOrAny(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchange(channel, "headers");
         String all = amqp.queue(channel);
@@ -115,32 +115,32 @@ class ExchangesTest {
         withHeaders(channel, exchange, Map.of("size", 7, "x-other", true), "seven");
         withHeaders(channel, exchange, Map.of(), "none");
 
-        assertThat(Amqp.drain(channel, all)).containsExactly("both");
-        assertThat(Amqp.drain(channel, any)).containsExactly("both", "red", "seven");
-        assertThat(Amqp.drain(channel, unsaid)).containsExactly("both", "red");
-        assertThat(Amqp.drain(channel, nothing)).containsExactly("both", "red", "seven", "none");
+        assertThat(AmqpTestContext.drain(channel, all)).containsExactly("both");
+        assertThat(AmqpTestContext.drain(channel, any)).containsExactly("both", "red", "seven");
+        assertThat(AmqpTestContext.drain(channel, unsaid)).containsExactly("both", "red");
+        assertThat(AmqpTestContext.drain(channel, nothing)).containsExactly("both", "red", "seven", "none");
     }
 
     private static void withHeaders(
             Channel channel, String exchange, Map<String, Object> headers, String text)
             throws Exception {
         BasicProperties properties = new BasicProperties.Builder().headers(headers).build();
-        Amqp.publish(channel, exchange, "", properties, text);
+        AmqpTestContext.publish(channel, exchange, "", properties, text);
     }
 
     @Test
-    void aConsistentHashExchangeFindsOneQueueAndTheSameForOneKey(Amqp amqp) throws Exception {
+    void consistentHashExchangeRoutesEachKeyToOneFixedQueue(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchange(channel, "x-consistent-hash");
         String one = amqp.boundQueue(channel, exchange, "1");
         String other = amqp.boundQueue(channel, exchange, "1");
         int keys = 100;
         for (int i = 0; i < keys; i++) {
-            Amqp.publish(channel, exchange, "key-" + i, PLAIN, "key-" + i);
-            Amqp.publish(channel, exchange, "key-" + i, PLAIN, "key-" + i);
+            AmqpTestContext.publish(channel, exchange, "key-" + i, PLAIN, "key-" + i);
+            AmqpTestContext.publish(channel, exchange, "key-" + i, PLAIN, "key-" + i);
         }
-        List<String> first = Amqp.drain(channel, one);
-        List<String> second = Amqp.drain(channel, other);
+        List<String> first = AmqpTestContext.drain(channel, one);
+        List<String> second = AmqpTestContext.drain(channel, other);
         assertThat(first.size() + second.size()).isEqualTo(2 * keys);
         assertThat(first).isNotEmpty().doesNotContainAnyElementsOf(second);
         assertThat(second).isNotEmpty();
@@ -156,12 +156,12 @@ class ExchangesTest {
                 "amq.match",
                 "amq.rabbitmq.trace"
             })
-    void exchangesOfTheStandardAreThereFromTheStart(String name, Amqp amqp) throws Exception {
+    void standardExchangesArePredeclared(String name, AmqpTestContext amqp) throws Exception {
         amqp.channel().exchangeDeclarePassive(name);
     }
 
     @Test
-    void declaringTheSameAgainIsFine(Amqp amqp) throws Exception {
+    void equivalentRedeclareSucceeds(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String name = amqp.exchange(channel, "topic");
         channel.exchangeDeclare(name, "topic", true);
@@ -169,11 +169,11 @@ class ExchangesTest {
     }
 
     @Test
-    void declaringAnotherOfThatNameIsRefused(Amqp amqp) throws Exception {
+    void inequivalentRedeclareIsRejected(AmqpTestContext amqp) throws Exception {
         String name = amqp.exchange(amqp.channel(), "topic");
         Channel other = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(
+        ExpectedClose.verify(
+                ExpectedClose.channel(
                         406,
                         "inequivalent arg 'type' for exchange '"
                                 + name
@@ -181,41 +181,41 @@ class ExchangesTest {
                 other,
                 () -> other.exchangeDeclare(name, "fanout", true));
         Channel third = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "inequivalent arg 'durable'"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "inequivalent arg 'durable'"),
                 third,
                 () -> third.exchangeDeclare(name, "topic", false));
     }
 
     @Test
-    void aTypeThatNobodyKnowsIsRefused(Amqp amqp) throws Exception {
+    void unknownTypeIsRejected(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.connection(503, "unknown exchange type 'x-nothing'"),
+        ExpectedClose.verify(
+                ExpectedClose.connection(503, "unknown exchange type 'x-nothing'"),
                 channel,
                 () -> channel.exchangeDeclare(amqp.exchangeName(), "x-nothing"));
     }
 
     @Test
-    void anExchangeThatIsInUseIsNotDeletedIfUnused(Amqp amqp) throws Exception {
+    void anExchangeThatIsInUseIsNotDeletedIfUnused(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchange(channel, "direct");
         String queue = amqp.boundQueue(channel, exchange, "k");
-        ClosedBy.verify(
-                ClosedBy.channel(406, "exchange '" + exchange + "' in vhost '/' in use"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "exchange '" + exchange + "' in vhost '/' in use"),
                 channel,
                 () -> channel.exchangeDelete(exchange, true));
         Channel next = amqp.channel();
         next.queueUnbind(queue, exchange, "k");
         next.exchangeDelete(exchange, true);
-        ClosedBy.verify(
-                ClosedBy.channel(404, "no exchange '" + exchange + "' in vhost '/'"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(404, "no exchange '" + exchange + "' in vhost '/'"),
                 next,
                 () -> next.exchangeDeclarePassive(exchange));
     }
 
     @Test
-    void deletingWhatIsNotThereIsFine(Amqp amqp) throws Exception {
+    void deletingAMissingExchangeSucceeds(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         channel.exchangeDelete(amqp.exchangeName());
         channel.queueDelete(amqp.queueName());
@@ -223,7 +223,7 @@ class ExchangesTest {
     }
 
     @Test
-    void anAutoDeleteExchangeGoesWithItsLastBinding(Amqp amqp) throws Exception {
+    void autoDeleteExchangeIsDeletedWithItsLastBinding(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchangeName();
         channel.exchangeDeclare(exchange, "fanout", false, true, null);
@@ -232,26 +232,26 @@ class ExchangesTest {
         channel.queueUnbind(queue, exchange, "");
         channel.exchangeDeclarePassive(exchange);
         channel.queueDelete(other);
-        ClosedBy.verify(
-                ClosedBy.channel(404, "no exchange '" + exchange + "'"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(404, "no exchange '" + exchange + "'"),
                 channel,
                 () -> channel.exchangeDeclarePassive(exchange));
     }
 
     @Test
-    void anInternalExchangeTakesNothingFromClients(Amqp amqp) throws Exception {
+    void internalExchangeRejectsClientPublishes(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String inner = amqp.exchangeName();
         channel.exchangeDeclare(inner, "fanout", false, false, true, null);
         String outer = amqp.exchange(channel, "fanout");
         channel.exchangeBind(inner, outer, "");
         String queue = amqp.boundQueue(channel, inner, "");
-        Amqp.publish(channel, outer, "", PLAIN, "through the outer one");
-        assertThat(Amqp.takeText(channel, queue)).isEqualTo("through the outer one");
-        ClosedBy.verify(
-                ClosedBy.channel(
+        AmqpTestContext.publish(channel, outer, "", PLAIN, "through the outer one");
+        assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("through the outer one");
+        ExpectedClose.verify(
+                ExpectedClose.channel(
                         403, "cannot publish to internal exchange '" + inner + "' in vhost '/'"),
                 channel,
-                () -> Amqp.publish(channel, inner, "", PLAIN, "directly"));
+                () -> AmqpTestContext.publish(channel, inner, "", PLAIN, "directly"));
     }
 }

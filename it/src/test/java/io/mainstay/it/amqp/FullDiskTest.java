@@ -24,66 +24,66 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// The disk falls below its watermark while clients publish and consume.
 class FullDiskTest {
     /// Some file systems tell what is free half a minute late.
-    private static final Duration TOLD = Duration.ofMinutes(3);
+    private static final Duration ALARM_TIMEOUT = Duration.ofMinutes(3);
 
     private static final int MIB = 1 << 20;
     private static final int MESSAGES = 100;
 
     /// Free above the watermark at the start; others use the same disk, so not too little.
-    private static final long ROOM = 1_024L * MIB;
+    private static final long HEADROOM_BYTES = 1_024L * MIB;
 
     private static final int BALLAST_MIB = 2_560;
     private static final String QUEUE = "under-a-full-disk";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void publishersWaitConsumersGoOnAndNothingIsLost() throws Exception {
-        assumeTrue(System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node's disk");
+    void publishersBlockConsumersContinueAndNothingIsLost() throws Exception {
+        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's disk");
         assumeTrue(Boolean.getBoolean("mainstay.long"), "writes gigabytes: with --long");
-        long free = folder.toFile().getUsableSpace();
-        assumeTrue(free > ROOM + (BALLAST_MIB + 512L) * MIB, "not enough disk to fill some");
-        Path ballast = folder.resolve("ballast");
+        long free = directory.toFile().getUsableSpace();
+        assumeTrue(free > HEADROOM_BYTES + (BALLAST_MIB + 512L) * MIB, "not enough disk to fill some");
+        Path ballast = directory.resolve("ballast");
         try (NodeProcess node =
                 NodeProcess.start(
-                        folder.resolve("node"), "disk.watermark-bytes=" + (free - ROOM))) {
-            Broker broker = Broker.of(node);
+                        directory.resolve("node"), "disk.watermark-bytes=" + (free - HEADROOM_BYTES))) {
+            BrokerFixture broker = BrokerFixture.of(node);
             // They end with the node: one that is blocked is not read, so its close would wait.
             Connection publishing = broker.factory().newConnection();
             Connection consuming = broker.factory().newConnection();
-            List<String> told = new CopyOnWriteArrayList<>();
+            List<String> notifications = new CopyOnWriteArrayList<>();
             publishing.addBlockedListener(
-                    reason -> told.add("blocked: " + reason), () -> told.add("unblocked"));
+                    reason -> notifications.add("blocked: " + reason), () -> notifications.add("unblocked"));
             Channel publisher = publishing.createChannel();
             publisher.confirmSelect();
             publisher.queueDeclare(QUEUE, true, false, false, null);
             for (int i = 0; i < MESSAGES; i++) {
-                Amqp.send(publisher, QUEUE, "m" + i);
+                AmqpTestContext.send(publisher, QUEUE, "m" + i);
             }
-            publisher.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+            publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
 
             write(ballast);
-            Conditions.await("the publisher to be blocked", TOLD, () -> !told.isEmpty());
-            assertThat(told.getFirst()).contains("low on disk");
-            Amqp.send(publisher, QUEUE, "late");
+            Conditions.await("the publisher to be blocked", ALARM_TIMEOUT, () -> !notifications.isEmpty());
+            assertThat(notifications.getFirst()).contains("low on disk");
+            AmqpTestContext.send(publisher, QUEUE, "late");
 
             Channel consumer = consuming.createChannel();
-            Inbox inbox = Inbox.on(consumer, QUEUE);
+            RecordingConsumer inbox = RecordingConsumer.on(consumer, QUEUE);
             for (int i = 0; i < MESSAGES; i++) {
                 Delivery delivery = inbox.next();
-                assertThat(Amqp.text(delivery.getBody())).isEqualTo("m" + i);
+                assertThat(AmqpTestContext.text(delivery.getBody())).isEqualTo("m" + i);
                 consumer.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
             }
             assertThat(inbox.isEmpty()).as("what waits is not in the queue").isTrue();
 
             Files.delete(ballast);
-            Conditions.await("the publisher to go on", TOLD, () -> told.size() > 1);
-            assertThat(told.get(1)).isEqualTo("unblocked");
-            publisher.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+            Conditions.await("the publisher to go on", ALARM_TIMEOUT, () -> notifications.size() > 1);
+            assertThat(notifications.get(1)).isEqualTo("unblocked");
+            publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
             assertThat(inbox.nextText()).isEqualTo("late");
 
             write(ballast);
-            Conditions.await("it to be blocked again", TOLD, () -> told.size() > 2);
+            Conditions.await("it to be blocked again", ALARM_TIMEOUT, () -> notifications.size() > 2);
             consumer.basicAck(MESSAGES + 1, false);
             // The answer comes after the acknowledgement was taken.
             consumer.close();
@@ -96,20 +96,20 @@ class FullDiskTest {
                 assertThat(channel.queueDeclarePassive(QUEUE).getMessageCount())
                         .as("acknowledged on a full disk, and still there after a start")
                         .isLessThanOrEqualTo(1);
-                Amqp.drain(channel, QUEUE);
+                AmqpTestContext.drain(channel, QUEUE);
                 Files.delete(ballast);
                 Channel later = connection.createChannel();
                 later.confirmSelect();
-                Amqp.send(later, QUEUE, "after");
-                later.waitForConfirmsOrDie(TOLD.toMillis());
-                assertThat(Amqp.takeText(channel, QUEUE)).isEqualTo("after");
+                AmqpTestContext.send(later, QUEUE, "after");
+                later.waitForConfirmsOrDie(ALARM_TIMEOUT.toMillis());
+                assertThat(AmqpTestContext.takeText(channel, QUEUE)).isEqualTo("after");
             }
         }
     }
 
     private static void awaitEmpty(Connection connection) throws IOException {
         Channel channel = connection.createChannel();
-        Amqp.awaitReady(channel, QUEUE, 0);
+        AmqpTestContext.awaitReady(channel, QUEUE, 0);
     }
 
     /// Real bytes: a sparse file takes no room.

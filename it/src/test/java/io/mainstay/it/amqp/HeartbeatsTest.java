@@ -21,10 +21,10 @@ class HeartbeatsTest {
     private static final int HEARTBEAT_SECONDS = 4;
 
     @Test
-    void aClientThatIsOutOfReachGivesBackWhatItHeld(Amqp amqp, Broker broker) throws Exception {
-        Channel here = amqp.confirming();
+    void unreachableConsumersUnackedMessagesAreRequeued(AmqpTestContext amqp, BrokerFixture broker) throws Exception {
+        Channel here = amqp.confirmChannel();
         String queue = amqp.queue(here);
-        Amqp.store(here, queue, "a", "b");
+        AmqpTestContext.sendConfirmed(here, queue, "a", "b");
         try (FaultProxy network = FaultProxy.open(broker.port())) {
             ConnectionFactory factory = broker.factory();
             factory.setHost("127.0.0.1");
@@ -32,24 +32,24 @@ class HeartbeatsTest {
             factory.setRequestedHeartbeat(HEARTBEAT_SECONDS);
             Connection far = factory.newConnection();
             Channel channel = far.createChannel();
-            Inbox inbox = Inbox.on(channel, queue);
+            RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
             assertThat(inbox.nextText()).isEqualTo("a");
             assertThat(inbox.nextText()).isEqualTo("b");
-            assertThat(Amqp.ready(here, queue)).isZero();
+            assertThat(AmqpTestContext.readyCount(here, queue)).isZero();
 
             network.halfOpen();
 
-            Amqp.awaitReady(here, queue, 2);
-            GetResponse first = Amqp.take(here, queue);
-            assertThat(Amqp.text(first)).isEqualTo("a");
+            AmqpTestContext.awaitReady(here, queue, 2);
+            GetResponse first = AmqpTestContext.take(here, queue);
+            assertThat(AmqpTestContext.text(first)).isEqualTo("a");
             assertThat(first.getEnvelope().isRedeliver()).isTrue();
-            Conditions.await("the client to miss the broker", Amqp.SOON, () -> !far.isOpen());
+            Conditions.await("the client to miss the broker", AmqpTestContext.TIMEOUT, () -> !far.isOpen());
             assertThat(far.getCloseReason()).hasCauseInstanceOf(MissedHeartbeatException.class);
         }
     }
 
     @Test
-    void aPublisherThatIsOutOfReachLosesItsExclusiveQueue(Amqp amqp, Broker broker)
+    void unreachablePublisherLosesItsExclusiveQueue(AmqpTestContext amqp, BrokerFixture broker)
             throws Exception {
         Channel here = amqp.channel();
         String name = amqp.queueName();
@@ -65,7 +65,7 @@ class HeartbeatsTest {
 
             Conditions.await(
                     "the name to be free",
-                    Amqp.SOON,
+                    AmqpTestContext.TIMEOUT,
                     () -> {
                         Channel trying = here.getConnection().createChannel();
                         try {

@@ -2,8 +2,8 @@ package io.mainstay.it.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Examples;
-import io.mainstay.it.NodeJs;
+import io.mainstay.it.ExamplePaths;
+import io.mainstay.it.NodeJsProgram;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,12 +16,12 @@ import java.util.concurrent.TimeUnit;
 @AmqpTest
 class JsAmqpClientTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void itPublishesConsumesAndIsToldItsErrors(Broker broker) throws Exception {
-        NodeJs js = NodeJs.install(Examples.jsAmqpClient(), folder);
-        Path log = folder.resolve("client.log");
+    void clientPublishesConsumesAndReceivesErrors(BrokerFixture broker) throws Exception {
+        NodeJsProgram js = NodeJsProgram.install(ExamplePaths.jsAmqpClient(), directory);
+        Path log = directory.resolve("client.log");
         Process client = js.run(log, "client.js", broker.host(), Integer.toString(broker.port()));
         try {
             assertThat(client.waitFor(2, TimeUnit.MINUTES)).as("it ends").isTrue();

@@ -37,17 +37,17 @@ class KillInTransactionsTest {
     /// Publishes of a transaction, and its commit.
     private static final int STEPS = QUEUES.size() * MESSAGES + 1;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void everyQueueHasAllOrNothingAfterSigkill() throws Exception {
-        assumeTrue(System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node is killed");
+        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node is killed");
         long seed = Long.getLong("mainstay.seed", System.nanoTime());
         Random random = new Random(seed);
         int whole = 0;
-        try (NodeProcess node = NodeProcess.start(folder)) {
+        try (NodeProcess node = NodeProcess.start(directory)) {
             assumeTrue(node.amqpPort() != 0, "the node has no head for AMQP");
-            Broker broker = Broker.of(node);
+            BrokerFixture broker = BrokerFixture.of(node);
             try (Connection connection = broker.factory().newConnection()) {
                 for (String queue : QUEUES) {
                     connection.createChannel().queueDeclare(queue, true, false, false, null);
@@ -61,12 +61,12 @@ class KillInTransactionsTest {
                 List<Thread> publishers = publish(broker, committed, steps);
                 Conditions.await(
                         enough + " commits in " + place,
-                        Amqp.SOON,
+                        AmqpTestContext.TIMEOUT,
                         () -> committed.size() >= enough);
                 // Anywhere in the transactions that follow.
                 int until = steps.get() + random.nextInt(PUBLISHERS * STEPS);
                 Conditions.await(
-                        until + " steps in " + place, Amqp.SOON, () -> steps.get() >= until);
+                        until + " steps in " + place, AmqpTestContext.TIMEOUT, () -> steps.get() >= until);
                 node.kill();
                 for (Thread publisher : publishers) {
                     publisher.join();
@@ -90,7 +90,7 @@ class KillInTransactionsTest {
     }
 
     private static List<Thread> publish(
-            Broker broker, Set<Integer> committed, AtomicInteger steps) {
+            BrokerFixture broker, Set<Integer> committed, AtomicInteger steps) {
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < PUBLISHERS; i++) {
             int publisher = i;
@@ -103,7 +103,7 @@ class KillInTransactionsTest {
 
     /// @param steps counts publishes and commits that are asked for
     private static void publishUntilKilled(
-            Broker broker, int publisher, Set<Integer> committed, AtomicInteger steps) {
+            BrokerFixture broker, int publisher, Set<Integer> committed, AtomicInteger steps) {
         try (Connection connection = broker.factory().newConnection()) {
             Channel channel = connection.createChannel();
             channel.txSelect();
@@ -125,7 +125,7 @@ class KillInTransactionsTest {
     }
 
     /// How many messages there are of each transaction; checks their order and acknowledges them.
-    private static Map<Integer, Integer> drain(Broker broker, String queue) throws Exception {
+    private static Map<Integer, Integer> drain(BrokerFixture broker, String queue) throws Exception {
         Map<Integer, Integer> found = new TreeMap<>();
         try (Connection connection = broker.factory().newConnection()) {
             Channel channel = connection.createChannel();

@@ -37,20 +37,20 @@ class KillUnderPublishersTest {
     private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 50 : 2;
     private static final int PUBLISHERS = 3;
     private static final int MAX_CONFIRMED_PER_ROUND = 2_000;
-    private static final int MOST_UNCONFIRMED = 500;
+    private static final int MAX_UNCONFIRMED = 500;
     private static final String QUEUE = "under-load";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void everyConfirmedMessageIsDeliveredAfterSigkill() throws Exception {
-        assumeTrue(System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node is killed");
+        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node is killed");
         long seed = Long.getLong("mainstay.seed", System.nanoTime());
         Random random = new Random(seed);
         long total = 0;
-        try (NodeProcess node = NodeProcess.start(folder)) {
+        try (NodeProcess node = NodeProcess.start(directory)) {
             assumeTrue(node.amqpPort() != 0, "the node has no head for AMQP");
-            Broker broker = Broker.of(node);
+            BrokerFixture broker = BrokerFixture.of(node);
             try (Connection connection = broker.factory().newConnection()) {
                 connection.createChannel().queueDeclare(QUEUE, true, false, false, null);
             }
@@ -61,7 +61,7 @@ class KillUnderPublishersTest {
                 List<Thread> publishers = publish(broker, round, confirmed);
                 Conditions.await(
                         enough + " confirms in " + place,
-                        Amqp.SOON,
+                        AmqpTestContext.TIMEOUT,
                         () -> confirmed.size() >= enough);
                 node.kill();
                 for (Thread publisher : publishers) {
@@ -79,7 +79,7 @@ class KillUnderPublishersTest {
                 ROUNDS, total, seed);
     }
 
-    private static List<Thread> publish(Broker broker, int round, Set<String> confirmed) {
+    private static List<Thread> publish(BrokerFixture broker, int round, Set<String> confirmed) {
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < PUBLISHERS; i++) {
             String prefix = round + "/" + i + "/";
@@ -89,10 +89,10 @@ class KillUnderPublishersTest {
         return threads;
     }
 
-    private static void publishUntilKilled(Broker broker, String prefix, Set<String> confirmed) {
+    private static void publishUntilKilled(BrokerFixture broker, String prefix, Set<String> confirmed) {
         ConcurrentNavigableMap<Long, String> open = new ConcurrentSkipListMap<>();
         // So that a slow disk does not let the backlog of confirms grow without end.
-        Semaphore room = new Semaphore(MOST_UNCONFIRMED);
+        Semaphore permits = new Semaphore(MAX_UNCONFIRMED);
         try (Connection connection = broker.factory().newConnection()) {
             Channel channel = connection.createChannel();
             channel.addConfirmListener(
@@ -106,7 +106,7 @@ class KillUnderPublishersTest {
                             List<String> texts = List.copyOf(acked.values());
                             confirmed.addAll(texts);
                             acked.clear();
-                            room.release(texts.size());
+                            permits.release(texts.size());
                         }
 
                         @Override
@@ -116,7 +116,7 @@ class KillUnderPublishersTest {
                     });
             channel.confirmSelect();
             for (long i = 0; ; i++) {
-                while (!room.tryAcquire(20, TimeUnit.MILLISECONDS)) {
+                while (!permits.tryAcquire(20, TimeUnit.MILLISECONDS)) {
                     if (!connection.isOpen()) {
                         return;
                     }
@@ -128,7 +128,7 @@ class KillUnderPublishersTest {
                         i % 3 == 0
                                 ? MessageProperties.MINIMAL_BASIC
                                 : MessageProperties.MINIMAL_PERSISTENT_BASIC;
-                Amqp.publish(channel, "", QUEUE, properties, text);
+                AmqpTestContext.publish(channel, "", QUEUE, properties, text);
             }
         } catch (Exception killed) {
             // The end of this publisher, as planned.
@@ -136,7 +136,7 @@ class KillUnderPublishersTest {
     }
 
     /// All messages, acknowledged; checks that each publisher's messages are in order and that nothing of earlier rounds came back.
-    private static Set<String> drain(Broker broker, int round) throws Exception {
+    private static Set<String> drain(BrokerFixture broker, int round) throws Exception {
         Set<String> seen = new HashSet<>();
         long[] last = new long[PUBLISHERS];
         java.util.Arrays.fill(last, -1);
@@ -144,13 +144,13 @@ class KillUnderPublishersTest {
             Channel channel = connection.createChannel();
             long newest = 0;
             for (GetResponse got = get(channel); got != null; got = get(channel)) {
-                String[] parts = Amqp.text(got).split("/");
+                String[] parts = AmqpTestContext.text(got).split("/");
                 assertThat(parts[0]).as("round of a message").isEqualTo(Integer.toString(round));
                 int publisher = Integer.parseInt(parts[1]);
                 long number = Long.parseLong(parts[2]);
                 assertThat(number).as("after %d", last[publisher]).isGreaterThan(last[publisher]);
                 last[publisher] = number;
-                seen.add(Amqp.text(got));
+                seen.add(AmqpTestContext.text(got));
                 newest = got.getEnvelope().getDeliveryTag();
             }
             if (newest > 0) {

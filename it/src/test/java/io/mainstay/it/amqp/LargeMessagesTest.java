@@ -24,23 +24,23 @@ class LargeMessagesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {131_064, 131_065, MIB - 1, MIB, MIB + 1, 4 * MIB, 16 * MIB})
-    void aBodyIsDeliveredByteForByte(int bytes, Amqp amqp) throws Exception {
+    void aBodyIsDeliveredByteForByte(int bytes, AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         channel.confirmSelect();
         byte[] body = body(bytes);
         channel.basicPublish("", queue, MessageProperties.MINIMAL_PERSISTENT_BASIC, body);
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
-        assertThat(Amqp.take(channel, queue).getBody()).isEqualTo(body);
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
+        assertThat(AmqpTestContext.take(channel, queue).getBody()).isEqualTo(body);
     }
 
     @Test
-    void largeAndSmallOnesKeepTheirOrder(Amqp amqp) throws Exception {
+    void largeAndSmallOnesKeepTheirOrder(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         Channel consumer = amqp.channel();
         consumer.basicQos(2);
-        Inbox inbox = Inbox.on(consumer, queue);
+        RecordingConsumer inbox = RecordingConsumer.on(consumer, queue);
         int messages = 12;
         for (int i = 0; i < messages; i++) {
             byte[] body = body(i % 2 == 0 ? 3 * MIB + i : i);

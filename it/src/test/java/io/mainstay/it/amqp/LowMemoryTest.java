@@ -34,48 +34,48 @@ class LowMemoryTest {
     private static final int HELD_MIB = 60;
 
     /// The node does not read who is blocked, and notices the end of one when it writes, every 2 s. Then garbage is to be collected, every 10 s.
-    private static final Duration NOTICED = Duration.ofMinutes(1);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
 
     private static final String QUEUE = "while-memory-is-low";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void publishersWaitConsumersGoOnUntilThereIsMemoryAgain() throws Exception {
-        assumeTrue(System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node's memory");
+    void publishersBlockAndConsumersContinueUntilMemoryIsFree() throws Exception {
+        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's memory");
         assumeTrue(Boolean.getBoolean("mainstay.long"), "takes a minute: with --long");
         try (NodeProcess node =
                         NodeProcess.start(
-                                folder.resolve("node"), "amqp.memory-watermark-percent=60");
-                Connection publishing = Broker.of(node).factory().newConnection();
-                Connection consuming = Broker.of(node).factory().newConnection()) {
+                                directory.resolve("node"), "amqp.memory-watermark-percent=60");
+                Connection publishing = BrokerFixture.of(node).factory().newConnection();
+                Connection consuming = BrokerFixture.of(node).factory().newConnection()) {
             List<String> told = new CopyOnWriteArrayList<>();
             publishing.addBlockedListener(
                     reason -> told.add("blocked: " + reason), () -> told.add("unblocked"));
             Channel publisher = publishing.createChannel();
             publisher.confirmSelect();
             publisher.queueDeclare(QUEUE, true, false, false, null);
-            Amqp.store(publisher, QUEUE, "a", "b");
+            AmqpTestContext.sendConfirmed(publisher, QUEUE, "a", "b");
             assertThat(health(node).status()).isEqualTo(200);
 
-            Socket greedy = holdInTransactions(Broker.of(node).factory());
-            Conditions.await("the publisher to be blocked", Amqp.SOON, () -> !told.isEmpty());
+            Socket greedy = holdInTransactions(BrokerFixture.of(node).factory());
+            Conditions.await("the publisher to be blocked", AmqpTestContext.TIMEOUT, () -> !told.isEmpty());
             assertThat(told).containsExactly("blocked: low on memory");
             TestHttp.Response health = health(node);
             assertThat(health.status()).isEqualTo(503);
             assertThat(health.body()).contains("\"resource\":\"memory\"");
             assertThat(metrics(node)).contains("mainstay_memory_low 1");
-            Amqp.send(publisher, QUEUE, "late");
+            AmqpTestContext.send(publisher, QUEUE, "late");
             Channel consumer = consuming.createChannel();
-            Inbox inbox = Inbox.on(consumer, QUEUE);
+            RecordingConsumer inbox = RecordingConsumer.on(consumer, QUEUE);
             assertThat(inbox.nextText()).isEqualTo("a");
             assertThat(inbox.nextText()).isEqualTo("b");
             assertThat(inbox.isEmpty()).as("what waits is not in the queue").isTrue();
 
             greedy.close();
-            Conditions.await("the publisher to go on", NOTICED, () -> told.size() > 1);
+            Conditions.await("the publisher to go on", RECOVERY_TIMEOUT, () -> told.size() > 1);
             assertThat(told.getLast()).isEqualTo("unblocked");
-            publisher.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+            publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
             assertThat(inbox.nextText()).isEqualTo("late");
             assertThat(health(node).status()).isEqualTo(200);
         }

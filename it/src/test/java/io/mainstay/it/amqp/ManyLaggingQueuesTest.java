@@ -44,29 +44,29 @@ class ManyLaggingQueuesTest {
     private static final int ALL = PUBLISHERS * MESSAGES;
 
     /// For everything that is published to be in its queues; with the memory alarm in between, which ends some seconds late.
-    private static final Duration PUBLISHED = Duration.ofMinutes(5);
+    private static final Duration PUBLISH_TIMEOUT = Duration.ofMinutes(5);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final AtomicInteger publishers = new AtomicInteger();
 
     @Test
-    void theHeapSufficesAndTheChannelThatHasItAllInHandCloses() throws Exception {
-        assumeTrue(System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node's heap");
+    void heapSufficesAndTheChannelWithAllUnackedMessagesCloses() throws Exception {
+        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's heap");
         try (NodeProcess node =
                         NodeProcess.start(
-                                JavaProcess.sameJava(), List.of(HEAP), folder.resolve("node"));
-                Connection consuming = Broker.of(node).factory().newConnection()) {
+                                JavaProcess.sameJava(), List.of(HEAP), directory.resolve("node"));
+                Connection consuming = BrokerFixture.of(node).factory().newConnection()) {
             Channel greedy = consuming.createChannel();
             Channel asking = consuming.createChannel();
             List<String> stay = new ArrayList<>();
-            AtomicInteger inHand = new AtomicInteger();
+            AtomicInteger unacked = new AtomicInteger();
             String gone = "";
             for (int i = 0; i < QUEUES; i++) {
                 boolean stays = i % 2 == 0;
                 String queue = greedy.queueDeclare("", false, true, !stays, null).getQueue();
                 greedy.queueBind(queue, "amq.fanout", "");
-                greedy.basicConsume(queue, counting(greedy, inHand));
+                greedy.basicConsume(queue, counting(greedy, unacked));
                 if (stays) {
                     stay.add(queue);
                 } else {
@@ -75,30 +75,30 @@ class ManyLaggingQueuesTest {
             }
             List<Future<?>> published = new ArrayList<>();
             for (int i = 0; i < PUBLISHERS; i++) {
-                published.add(publish(Broker.of(node)));
+                published.add(publish(BrokerFixture.of(node)));
             }
             for (Future<?> one : published) {
-                one.get(PUBLISHED.toMillis(), TimeUnit.MILLISECONDS);
+                one.get(PUBLISH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             }
-            Conditions.await("some of it to be in hand", Amqp.SOON, () -> inHand.get() > QUEUES);
+            Conditions.await("some of it to be in hand", AmqpTestContext.TIMEOUT, () -> unacked.get() > QUEUES);
             // The client itself is still busy with what it got.
             greedy.close();
             // What was on its way to it comes back a moment later.
             for (String queue : List.of(stay.getFirst(), stay.getLast())) {
                 Conditions.await(
-                        "everything to be back", Amqp.SOON, () -> count(asking, queue) == ALL);
+                        "everything to be back", AmqpTestContext.TIMEOUT, () -> count(asking, queue) == ALL);
             }
             assertThat(asking.consumerCount(stay.getLast())).isZero();
             String withoutConsumer = gone;
             Conditions.await(
                     "the end of a queue without a consumer",
-                    Amqp.SOON,
+                    AmqpTestContext.TIMEOUT,
                     () -> isGone(consuming, withoutConsumer));
 
             // What a queue got is there, in the order of each publisher.
             Channel next = consuming.createChannel();
             next.basicQos(100);
-            Inbox inbox = Inbox.on(next, stay.get(stay.size() / 2));
+            RecordingConsumer inbox = RecordingConsumer.on(next, stay.get(stay.size() / 2));
             int[] last = new int[PUBLISHERS];
             for (int i = 0; i < ALL; i++) {
                 var delivery = inbox.next();
@@ -147,7 +147,7 @@ class ManyLaggingQueuesTest {
     }
 
     /// Ends when everything is in its queues.
-    private Future<?> publish(Broker broker) {
+    private Future<?> publish(BrokerFixture broker) {
         int number = publishers.getAndIncrement();
         CompletableFuture<Void> done = new CompletableFuture<>();
         Thread.ofVirtual()

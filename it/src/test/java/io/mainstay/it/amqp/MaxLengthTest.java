@@ -16,54 +16,54 @@ import java.util.stream.IntStream;
 class MaxLengthTest {
 
     @Test
-    void dropHeadKeepsTheNewest(Amqp amqp) throws Exception {
+    void dropHeadKeepsTheNewest(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of("x-max-length", 3));
         channel.confirmSelect();
-        Amqp.send(channel, queue, "a", "b", "c", "d", "e");
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isTrue();
-        assertThat(Amqp.drain(channel, queue)).containsExactly("c", "d", "e");
+        AmqpTestContext.send(channel, queue, "a", "b", "c", "d", "e");
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isTrue();
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("c", "d", "e");
     }
 
     @Test
-    void aMessageInHandIsNotCounted(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void unackedMessageIsNotCounted(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String queue = amqp.queue(channel, Map.of("x-max-length", 2));
-        Amqp.store(channel, queue, "a", "b");
-        Amqp.awaitReady(channel, queue, 2);
+        AmqpTestContext.sendConfirmed(channel, queue, "a", "b");
+        AmqpTestContext.awaitReady(channel, queue, 2);
         channel.basicGet(queue, false);
-        Amqp.store(channel, queue, "c");
-        Amqp.awaitReady(channel, queue, 2);
-        assertThat(Amqp.drain(channel, queue)).containsExactly("b", "c");
+        AmqpTestContext.sendConfirmed(channel, queue, "c");
+        AmqpTestContext.awaitReady(channel, queue, 2);
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("b", "c");
     }
 
     @Test
-    void bytesCountTheBodies(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void byteLimitCountsBodies(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         String queue = amqp.queue(channel, Map.of("x-max-length-bytes", 10));
-        Amqp.store(channel, queue, "12345", "67890", "x");
-        Amqp.awaitReady(channel, queue, 2);
-        assertThat(Amqp.drain(channel, queue)).containsExactly("67890", "x");
+        AmqpTestContext.sendConfirmed(channel, queue, "12345", "67890", "x");
+        AmqpTestContext.awaitReady(channel, queue, 2);
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("67890", "x");
     }
 
     @Test
-    void rejectPublishNacksThePublisher(Amqp amqp) throws Exception {
+    void rejectPublishNacksThePublisher(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue =
                 amqp.queue(channel, Map.of("x-max-length", 2, "x-overflow", "reject-publish"));
         channel.confirmSelect();
-        Amqp.send(channel, queue, "a", "b");
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isTrue();
-        Amqp.send(channel, queue, "c");
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isFalse();
-        assertThat(Amqp.drain(channel, queue)).containsExactly("a", "b");
-        Amqp.send(channel, queue, "d");
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isTrue();
-        assertThat(Amqp.drain(channel, queue)).containsExactly("d");
+        AmqpTestContext.send(channel, queue, "a", "b");
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isTrue();
+        AmqpTestContext.send(channel, queue, "c");
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isFalse();
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("a", "b");
+        AmqpTestContext.send(channel, queue, "d");
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isTrue();
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("d");
     }
 
     /// A queue that sends what it refuses to the queue `dead`.
-    private static String rejecting(Amqp amqp, Channel channel, int maxLength, String dead)
+    private static String rejecting(AmqpTestContext amqp, Channel channel, int maxLength, String dead)
             throws Exception {
         return amqp.queue(
                 channel,
@@ -79,25 +79,25 @@ class MaxLengthTest {
     }
 
     @Test
-    void rejectPublishDlxSendsTheRefusedToTheDeadLetters(Amqp amqp) throws Exception {
+    void rejectPublishDlxDeadLettersRejectedMessages(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String dead = amqp.queue(channel);
         String queue = rejecting(amqp, channel, 1, dead);
         channel.confirmSelect();
-        Amqp.send(channel, queue, "a");
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isTrue();
-        Amqp.send(channel, queue, "b");
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isFalse();
-        GetResponse letter = Amqp.take(channel, dead);
-        assertThat(Amqp.text(letter)).isEqualTo("b");
+        AmqpTestContext.send(channel, queue, "a");
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isTrue();
+        AmqpTestContext.send(channel, queue, "b");
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isFalse();
+        GetResponse letter = AmqpTestContext.take(channel, dead);
+        assertThat(AmqpTestContext.text(letter)).isEqualTo("b");
         assertThat(letter.getProps().getHeaders().get("x-first-death-reason"))
                 .hasToString("maxlen");
         assertThat(letter.getProps().getHeaders().get("x-first-death-queue")).hasToString(queue);
-        assertThat(Amqp.drain(channel, queue)).containsExactly("a");
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("a");
     }
 
     @Test
-    void aLargeMessageThatIsRefusedIsDeadLetteredWhole(Amqp amqp) throws Exception {
+    void aLargeMessageThatIsRejectedIsDeadLetteredWhole(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String dead = amqp.queue(channel);
         String queue = rejecting(amqp, channel, 0, dead);
@@ -105,25 +105,25 @@ class MaxLengthTest {
         byte[] body = new byte[3 << 20];
         new java.util.SplittableRandom(1).nextBytes(body);
         channel.basicPublish("", queue, null, body);
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isFalse();
-        assertThat(Amqp.take(channel, dead).getBody()).isEqualTo(body);
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isFalse();
+        assertThat(AmqpTestContext.take(channel, dead).getBody()).isEqualTo(body);
     }
 
     @Test
-    void whoWaitsGetsMoreThanTheQueueMayKeep(Amqp amqp) throws Exception {
-        Channel channel = amqp.confirming();
+    void waitingConsumerGetsMoreMessagesThanTheLimit(AmqpTestContext amqp) throws Exception {
+        Channel channel = amqp.confirmChannel();
         for (int length = 0; length < 2; length++) {
             String queue = amqp.queue(channel, Map.of("x-max-length", length));
-            Inbox inbox = Inbox.on(amqp.channel(), queue);
+            RecordingConsumer inbox = RecordingConsumer.on(amqp.channel(), queue);
             List<String> texts = IntStream.range(0, 100).mapToObj(i -> "m" + i).toList();
             // Not confirmed one by one: they come to the queue together.
-            Amqp.store(channel, queue, texts.toArray(String[]::new));
+            AmqpTestContext.sendConfirmed(channel, queue, texts.toArray(String[]::new));
             assertThat(inbox.nextTexts(texts.size())).isEqualTo(texts);
         }
     }
 
     @Test
-    void oneFullQueueOfSeveralNacksAndTheOthersKeepTheMessage(Amqp amqp) throws Exception {
+    void oneFullQueueOfSeveralNacksAndTheOthersKeepTheMessage(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchange(channel, "fanout");
         String full =
@@ -131,11 +131,11 @@ class MaxLengthTest {
         channel.queueBind(full, exchange, "");
         String open = amqp.boundQueue(channel, exchange, "");
         channel.confirmSelect();
-        channel.basicPublish(exchange, "", null, Amqp.bytes("a"));
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isTrue();
-        channel.basicPublish(exchange, "", null, Amqp.bytes("b"));
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isFalse();
-        Amqp.awaitReady(channel, open, 2);
-        assertThat(Amqp.drain(channel, full)).containsExactly("a");
+        channel.basicPublish(exchange, "", null, AmqpTestContext.bytes("a"));
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isTrue();
+        channel.basicPublish(exchange, "", null, AmqpTestContext.bytes("b"));
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isFalse();
+        AmqpTestContext.awaitReady(channel, open, 2);
+        assertThat(AmqpTestContext.drain(channel, full)).containsExactly("a");
     }
 }

@@ -30,7 +30,7 @@ class OutboxRelayTest {
     private static final int COUNT = 3_000;
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static void add(DataSource database, String exchange, String key, List<String> texts)
             throws SQLException {
@@ -53,7 +53,7 @@ class OutboxRelayTest {
     }
 
     @Test
-    void messagesComeOnceAndNobodyWaitsForWhatIsRefused() throws Exception {
+    void messagesArriveOnceAndRejectedOnesBlockNoOthers() throws Exception {
         JdbcDataSource database = new JdbcDataSource();
         database.setUrl("jdbc:h2:mem:outbox;DB_CLOSE_DELAY=-1");
         Outbox.createTables(database);
@@ -61,8 +61,8 @@ class OutboxRelayTest {
         for (int i = 0; i < COUNT; i++) {
             sent.add("" + i);
         }
-        try (NodeProcess node = NodeProcess.start(folder)) {
-            ConnectionFactory broker = Broker.of(node).factory();
+        try (NodeProcess node = NodeProcess.start(directory)) {
+            ConnectionFactory broker = BrokerFixture.of(node).factory();
             try (var connection = broker.newConnection();
                     Channel channel = connection.createChannel()) {
                 channel.queueDeclare("orders", true, false, false, null);
@@ -72,21 +72,21 @@ class OutboxRelayTest {
             add(database, "", "orders", sent.subList(0, COUNT / 2));
             try (OutboxRelay relay =
                     OutboxRelay.start(database, OutboxRelay.Broker.at(broker), PAUSE)) {
-                Conditions.await("some to be sent", Amqp.SOON, () -> waiting(database) < COUNT / 2);
+                Conditions.await("some to be sent", AmqpTestContext.TIMEOUT, () -> waiting(database) < COUNT / 2);
                 node.kill();
                 add(database, "", "orders", sent.subList(COUNT / 2, COUNT));
                 node.restart();
                 relay.wake();
                 Conditions.await(
-                        "the two that nobody takes", Amqp.SOON, () -> waiting(database) == 2);
+                        "the two that nobody takes", AmqpTestContext.TIMEOUT, () -> waiting(database) == 2);
                 try (var connection = broker.newConnection();
                         Channel channel = connection.createChannel()) {
-                    assertThat(Amqp.drain(channel, "orders")).isEqualTo(sent);
+                    assertThat(AmqpTestContext.drain(channel, "orders")).isEqualTo(sent);
                     channel.exchangeDeclare("not-there", "fanout");
                     channel.queueDeclare("no-queue", true, false, false, null);
                     channel.queueBind("no-queue", "not-there", "");
-                    Conditions.await("nothing to wait", Amqp.SOON, () -> waiting(database) == 0);
-                    assertThat(Amqp.drain(channel, "no-queue"))
+                    Conditions.await("nothing to wait", AmqpTestContext.TIMEOUT, () -> waiting(database) == 0);
+                    assertThat(AmqpTestContext.drain(channel, "no-queue"))
                             .containsExactlyInAnyOrder("no exchange", "no queue");
                 }
             }

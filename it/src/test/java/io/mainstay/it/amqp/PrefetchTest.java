@@ -28,63 +28,63 @@ class PrefetchTest {
         // Deliveries run on the channel's own thread, in order: one that is seen comes after all
         // earlier ones.
         String marker = channel.queueDeclare().getQueue();
-        Inbox inbox = Inbox.on(channel, marker, true, Map.of());
-        Amqp.send(channel, marker, queue);
+        RecordingConsumer inbox = RecordingConsumer.on(channel, marker, true, Map.of());
+        AmqpTestContext.send(channel, marker, queue);
         assertThat(inbox.nextText()).isEqualTo(queue);
         channel.basicCancel(inbox.getConsumerTag());
     }
 
     @Test
-    void aConsumerGetsNoMoreThanItsPrefetch(Amqp amqp) throws Exception {
+    void aConsumerGetsNoMoreThanItsPrefetch(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b", "c", "d");
+        AmqpTestContext.send(channel, queue, "a", "b", "c", "d");
         channel.basicQos(2);
-        Inbox inbox = Inbox.on(channel, queue);
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         Delivery a = inbox.next();
         assertThat(inbox.nextText()).isEqualTo("b");
-        Amqp.awaitReady(channel, queue, 2);
+        AmqpTestContext.awaitReady(channel, queue, 2);
         roundTrip(channel, queue);
         assertThat(inbox.isEmpty()).isTrue();
         ack(channel, a);
         assertThat(inbox.nextText()).isEqualTo("c");
-        Amqp.awaitReady(channel, queue, 1);
+        AmqpTestContext.awaitReady(channel, queue, 1);
         assertThat(inbox.isEmpty()).isTrue();
     }
 
     @Test
-    void eachConsumerOfAChannelHasAPrefetchOfItsOwn(Amqp amqp) throws Exception {
+    void eachConsumerOfAChannelHasAPrefetchOfItsOwn(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         channel.basicQos(1);
-        Inbox one = Inbox.on(channel, queue);
+        RecordingConsumer one = RecordingConsumer.on(channel, queue);
         channel.basicQos(2);
-        Inbox other = Inbox.on(channel, queue);
-        Amqp.send(channel, queue, "a", "b", "c", "d", "e");
+        RecordingConsumer other = RecordingConsumer.on(channel, queue);
+        AmqpTestContext.send(channel, queue, "a", "b", "c", "d", "e");
         one.next();
         other.nextTexts(2);
-        Amqp.awaitReady(channel, queue, 2);
+        AmqpTestContext.awaitReady(channel, queue, 2);
         roundTrip(channel, queue);
         assertThat(one.isEmpty()).isTrue();
         assertThat(other.isEmpty()).isTrue();
     }
 
     @Test
-    void aGlobalPrefetchIsSharedByTheConsumersOfAChannel(Amqp amqp, Broker broker)
+    void aGlobalPrefetchIsSharedByTheConsumersOfAChannel(AmqpTestContext amqp, BrokerFixture broker)
             throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         String another = amqp.queue(channel);
         channel.basicQos(3, true);
-        Inbox one = Inbox.on(channel, queue);
-        Inbox other = Inbox.on(channel, another);
-        Amqp.send(channel, queue, "a", "b", "c", "d");
+        RecordingConsumer one = RecordingConsumer.on(channel, queue);
+        RecordingConsumer other = RecordingConsumer.on(channel, another);
+        AmqpTestContext.send(channel, queue, "a", "b", "c", "d");
         Delivery a = one.next();
         one.nextTexts(2);
-        Amqp.send(channel, another, "x");
+        AmqpTestContext.send(channel, another, "x");
         if (!broker.isCluster()) {
-            Amqp.awaitReady(channel, queue, 1);
-            Amqp.awaitReady(channel, another, 1);
+            AmqpTestContext.awaitReady(channel, queue, 1);
+            AmqpTestContext.awaitReady(channel, another, 1);
         }
         assertThat(other.isEmpty()).isTrue();
         channel.basicAck(a.getEnvelope().getDeliveryTag() + 2, true);
@@ -93,17 +93,17 @@ class PrefetchTest {
     }
 
     @Test
-    void everyQueueHasItsTurnInAFullChannel(Amqp amqp, Broker broker) throws Exception {
-        Channel channel = amqp.confirming();
+    void queuesAreServedRoundRobinOnAFullChannel(AmqpTestContext amqp, BrokerFixture broker) throws Exception {
+        Channel channel = amqp.confirmChannel();
         List<String> queues = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             String queue = amqp.queue(channel);
             queues.add(queue);
             for (int n = 0; n < 50; n++) {
-                Amqp.send(channel, queue, "m");
+                AmqpTestContext.send(channel, queue, "m");
             }
         }
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         channel.basicQos(1, true);
         BlockingQueue<Envelope> deliveries = new LinkedBlockingQueue<>();
         for (String queue : queues) {
@@ -114,13 +114,13 @@ class PrefetchTest {
         }
         List<String> served = new ArrayList<>();
         for (int n = 0; n < 150; n++) {
-            Envelope next = deliveries.poll(Amqp.SOON.toMillis(), TimeUnit.MILLISECONDS);
+            Envelope next = deliveries.poll(AmqpTestContext.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             assertThat(next).as("delivery " + n).isNotNull();
             served.add(next.getRoutingKey());
             channel.basicAck(next.getDeliveryTag(), false);
         }
         for (String queue : queues) {
-            assertThat(Amqp.ready(channel, queue)).isZero();
+            assertThat(AmqpTestContext.readyCount(channel, queue)).isZero();
         }
         if (broker.isMainstay()) {
             // In turn, but for a queue that was not ready to give when it was asked: none waits for
@@ -130,22 +130,22 @@ class PrefetchTest {
     }
 
     @Test
-    void aFullChannelHoldsBackItsConsumersWithoutAcknowledgementsToo(Amqp amqp, Broker broker)
+    void fullChannelThrottlesAutoAckConsumersToo(AmqpTestContext amqp, BrokerFixture broker)
             throws Exception {
         Channel channel = amqp.channel();
         Channel publisher = amqp.channel();
         String queue = amqp.queue(channel);
         String another = amqp.queue(channel);
         channel.basicQos(1, true);
-        Inbox one = Inbox.on(channel, queue);
-        Inbox other = Inbox.on(channel, another, true, Map.of());
-        Amqp.send(publisher, another, "x", "y");
+        RecordingConsumer one = RecordingConsumer.on(channel, queue);
+        RecordingConsumer other = RecordingConsumer.on(channel, another, true, Map.of());
+        AmqpTestContext.send(publisher, another, "x", "y");
         assertThat(other.nextTexts(2)).containsExactly("x", "y");
-        Amqp.send(publisher, queue, "a");
+        AmqpTestContext.send(publisher, queue, "a");
         Delivery a = one.next();
-        Amqp.send(publisher, another, "z");
+        AmqpTestContext.send(publisher, another, "z");
         if (!broker.isCluster()) {
-            Amqp.awaitReady(publisher, another, 1);
+            AmqpTestContext.awaitReady(publisher, another, 1);
         }
         assertThat(other.isEmpty()).isTrue();
         ack(channel, a);
@@ -153,43 +153,43 @@ class PrefetchTest {
     }
 
     @Test
-    void zeroIsNoLimit(Amqp amqp) throws Exception {
+    void zeroIsNoLimit(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         for (int i = 0; i < 1_000; i++) {
-            Amqp.send(channel, queue, "m" + i);
+            AmqpTestContext.send(channel, queue, "m" + i);
         }
         channel.basicQos(0);
-        assertThat(Inbox.on(channel, queue).nextTexts(1_000)).hasSize(1_000);
+        assertThat(RecordingConsumer.on(channel, queue).nextTexts(1_000)).hasSize(1_000);
     }
 
     @Test
-    void getDoesNotCareForThePrefetch(Amqp amqp) throws Exception {
+    void getIgnoresThePrefetch(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b", "c");
+        AmqpTestContext.send(channel, queue, "a", "b", "c");
         channel.basicQos(1);
-        Inbox inbox = Inbox.on(channel, queue);
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         assertThat(inbox.nextText()).isEqualTo("a");
-        assertThat(Amqp.text(channel.basicGet(queue, false))).isEqualTo("b");
-        assertThat(Amqp.text(channel.basicGet(queue, false))).isEqualTo("c");
+        assertThat(AmqpTestContext.text(channel.basicGet(queue, false))).isEqualTo("b");
+        assertThat(AmqpTestContext.text(channel.basicGet(queue, false))).isEqualTo("c");
     }
 
     @Test
-    void anAutomaticAckNeedsNoPrefetch(Amqp amqp) throws Exception {
+    void anAutomaticAckNeedsNoPrefetch(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b", "c");
+        AmqpTestContext.send(channel, queue, "a", "b", "c");
         channel.basicQos(1);
-        assertThat(Inbox.on(channel, queue, true, Map.of()).nextTexts(3))
+        assertThat(RecordingConsumer.on(channel, queue, true, Map.of()).nextTexts(3))
                 .containsExactly("a", "b", "c");
     }
 
     @Test
-    void aPrefetchInBytesIsRefused(Amqp amqp) throws Exception {
+    void aPrefetchInBytesIsRejected(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.connection(540, "NOT_IMPLEMENTED"),
+        ExpectedClose.verify(
+                ExpectedClose.connection(540, "NOT_IMPLEMENTED"),
                 channel,
                 () -> channel.basicQos(1024, 1, false));
     }

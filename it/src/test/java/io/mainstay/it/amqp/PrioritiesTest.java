@@ -23,28 +23,28 @@ class PrioritiesTest {
             throws Exception {
         BasicProperties properties =
                 new BasicProperties.Builder().priority(priority).deliveryMode(2).build();
-        Amqp.publish(channel, "", queue, properties, text);
+        AmqpTestContext.publish(channel, "", queue, properties, text);
     }
 
     @Test
-    void higherOnesComeFirstAndEqualOnesInTheirOrder(Amqp amqp) throws Exception {
+    void higherOnesComeFirstAndEqualOnesInTheirOrder(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of("x-max-priority", 5));
         send(channel, queue, 1, "1a");
         send(channel, queue, 3, "3a");
-        Amqp.send(channel, queue, "none");
+        AmqpTestContext.send(channel, queue, "none");
         send(channel, queue, 1, "1b");
         send(channel, queue, 5, "5a");
         send(channel, queue, 3, "3b");
         // Above the highest: as the highest.
         send(channel, queue, 200, "200");
-        Amqp.awaitReady(channel, queue, 7);
-        assertThat(Amqp.drain(channel, queue))
+        AmqpTestContext.awaitReady(channel, queue, 7);
+        assertThat(AmqpTestContext.drain(channel, queue))
                 .containsExactly("5a", "200", "3a", "3b", "1a", "1b", "none");
     }
 
     @Test
-    void thereAreAsManyPrioritiesAsAByteHas(Amqp amqp) throws Exception {
+    void everyByteValueIsAPriority(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of("x-max-priority", 255));
         int[] sent = {0, 127, 255, 1, 128, 200, 254, 129, 126};
@@ -52,7 +52,7 @@ class PrioritiesTest {
             send(channel, queue, priority, "a" + priority);
             send(channel, queue, priority, "b" + priority);
         }
-        Amqp.awaitReady(channel, queue, 2 * sent.length);
+        AmqpTestContext.awaitReady(channel, queue, 2 * sent.length);
         List<String> order =
                 Arrays.stream(sent)
                         .boxed()
@@ -62,18 +62,18 @@ class PrioritiesTest {
 
         // Everything goes back and comes again, marked and in the same order.
         Channel first = amqp.channel();
-        Inbox inbox = Inbox.on(first, queue);
+        RecordingConsumer inbox = RecordingConsumer.on(first, queue);
         for (String text : order) {
             assertThat(inbox.nextText()).isEqualTo(text);
         }
         first.close();
-        Amqp.awaitReady(channel, queue, 2 * sent.length);
+        AmqpTestContext.awaitReady(channel, queue, 2 * sent.length);
 
-        Inbox again = Inbox.on(channel, queue);
+        RecordingConsumer again = RecordingConsumer.on(channel, queue);
         long tag = 0;
         for (String text : order) {
             Delivery delivery = again.next();
-            assertThat(Amqp.text(delivery.getBody())).isEqualTo(text);
+            assertThat(AmqpTestContext.text(delivery.getBody())).isEqualTo(text);
             assertThat(delivery.getEnvelope().isRedeliver()).isTrue();
             tag = delivery.getEnvelope().getDeliveryTag();
         }
@@ -83,48 +83,48 @@ class PrioritiesTest {
         assertThat(again.nextText()).isEqualTo("b0");
         channel.close();
         Channel last = amqp.channel();
-        Amqp.awaitReady(last, queue, 1);
-        assertThat(Amqp.drain(last, queue)).containsExactly("b0");
+        AmqpTestContext.awaitReady(last, queue, 1);
+        assertThat(AmqpTestContext.drain(last, queue)).containsExactly("b0");
     }
 
     @Test
-    void aReturnedMessageGoesBackToItsPlace(Amqp amqp) throws Exception {
+    void requeuedMessageKeepsItsPosition(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of("x-max-priority", 5));
         send(channel, queue, 1, "low");
         send(channel, queue, 4, "high a");
         send(channel, queue, 4, "high b");
-        Amqp.awaitReady(channel, queue, 3);
+        AmqpTestContext.awaitReady(channel, queue, 3);
         GetResponse high = channel.basicGet(queue, false);
-        assertThat(Amqp.text(high)).isEqualTo("high a");
+        assertThat(AmqpTestContext.text(high)).isEqualTo("high a");
         channel.basicNack(high.getEnvelope().getDeliveryTag(), false, true);
-        Amqp.awaitReady(channel, queue, 3);
-        assertThat(Amqp.drain(channel, queue)).containsExactly("high a", "high b", "low");
+        AmqpTestContext.awaitReady(channel, queue, 3);
+        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("high a", "high b", "low");
     }
 
     @Test
-    void aQueueWithoutPrioritiesKeepsTheOrderAndTheProperty(Amqp amqp) throws Exception {
+    void aQueueWithoutPrioritiesKeepsTheOrderAndTheProperty(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         send(channel, queue, 1, "a");
         send(channel, queue, 9, "b");
-        GetResponse first = Amqp.take(channel, queue);
-        assertThat(Amqp.text(first)).isEqualTo("a");
+        GetResponse first = AmqpTestContext.take(channel, queue);
+        assertThat(AmqpTestContext.text(first)).isEqualTo("a");
         assertThat(first.getProps().getPriority()).isEqualTo(1);
     }
 
     @Test
-    void theHighestWaitingMessageGoesToAConsumerThatHasRoom(Amqp amqp) throws Exception {
+    void highestPriorityMessageGoesToAConsumerWithFreePrefetch(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of("x-max-priority", 9));
         channel.basicQos(1);
         send(channel, queue, 1, "in hand");
-        Inbox inbox = Inbox.on(channel, queue);
-        var inHand = inbox.next();
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
+        var unacked = inbox.next();
         send(channel, queue, 2, "two");
         send(channel, queue, 8, "eight");
-        Amqp.awaitReady(channel, queue, 2);
-        channel.basicAck(inHand.getEnvelope().getDeliveryTag(), false);
+        AmqpTestContext.awaitReady(channel, queue, 2);
+        channel.basicAck(unacked.getEnvelope().getDeliveryTag(), false);
         assertThat(inbox.nextText()).isEqualTo("eight");
     }
 }

@@ -23,25 +23,25 @@ import java.util.stream.IntStream;
 class PublishAndConsumeTest {
 
     @Test
-    void aConsumerGetsMessagesInTheOrderOfPublishing(Amqp amqp) throws Exception {
+    void aConsumerGetsMessagesInTheOrderOfPublishing(AmqpTestContext amqp) throws Exception {
         int messages = 2_000;
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         List<String> texts = IntStream.range(0, messages).mapToObj(Integer::toString).toList();
         // Half of them wait already, the others come while it consumes.
-        Amqp.send(channel, queue, texts.subList(0, messages / 2).toArray(String[]::new));
-        Inbox inbox = Inbox.on(amqp.channel(), queue, true, Map.of());
-        Amqp.send(channel, queue, texts.subList(messages / 2, messages).toArray(String[]::new));
+        AmqpTestContext.send(channel, queue, texts.subList(0, messages / 2).toArray(String[]::new));
+        RecordingConsumer inbox = RecordingConsumer.on(amqp.channel(), queue, true, Map.of());
+        AmqpTestContext.send(channel, queue, texts.subList(messages / 2, messages).toArray(String[]::new));
         assertThat(inbox.nextTexts(messages)).isEqualTo(texts);
     }
 
     @Test
-    void theEnvelopeSaysWhereItCameFrom(Amqp amqp) throws Exception {
+    void envelopeHasExchangeAndRoutingKey(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchange(channel, "topic");
         String queue = amqp.boundQueue(channel, exchange, "#");
-        Inbox inbox = Inbox.on(channel, queue);
-        Amqp.publish(channel, exchange, "some.key", MessageProperties.MINIMAL_BASIC, "m");
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
+        AmqpTestContext.publish(channel, exchange, "some.key", MessageProperties.MINIMAL_BASIC, "m");
         Delivery delivery = inbox.next();
         assertThat(delivery.getEnvelope().getExchange()).isEqualTo(exchange);
         assertThat(delivery.getEnvelope().getRoutingKey()).isEqualTo("some.key");
@@ -50,7 +50,7 @@ class PublishAndConsumeTest {
     }
 
     @Test
-    void everyPropertyIsKept(Amqp amqp) throws Exception {
+    void everyPropertyIsKept(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         BasicProperties sent =
@@ -70,25 +70,25 @@ class PublishAndConsumeTest {
                         .appId("shop")
                         .clusterId("cluster")
                         .build();
-        channel.basicPublish("", queue, sent, Amqp.bytes("{}"));
-        BasicProperties got = Amqp.take(channel, queue).getProps();
+        channel.basicPublish("", queue, sent, AmqpTestContext.bytes("{}"));
+        BasicProperties got = AmqpTestContext.take(channel, queue).getProps();
         assertThat(got.getHeaders().get("trace")).hasToString("abc");
         assertThat(got.builder().headers(null).build())
                 .isEqualTo(sent.builder().headers(null).build());
     }
 
     @Test
-    void noPropertyIsInvented(Amqp amqp) throws Exception {
+    void noPropertyIsInvented(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         channel.basicPublish("", queue, new BasicProperties(), new byte[0]);
-        GetResponse got = Amqp.take(channel, queue);
+        GetResponse got = AmqpTestContext.take(channel, queue);
         assertThat(got.getProps()).isEqualTo(new BasicProperties());
         assertThat(got.getBody()).isEmpty();
     }
 
     @Test
-    void headersOfAllTypesAreKept(Amqp amqp) throws Exception {
+    void headersOfAllTypesAreKept(AmqpTestContext amqp) throws Exception {
         Map<String, Object> headers = new LinkedHashMap<>();
         headers.put("bool", true);
         headers.put("byte", (byte) -3);
@@ -107,12 +107,12 @@ class PublishAndConsumeTest {
         String queue = amqp.queue(channel);
         channel.basicPublish(
                 "", queue, new BasicProperties.Builder().headers(headers).build(), new byte[1]);
-        Map<String, Object> got = Amqp.take(channel, queue).getProps().getHeaders();
+        Map<String, Object> got = AmqpTestContext.take(channel, queue).getProps().getHeaders();
         assertThat(got).usingRecursiveComparison().isEqualTo(headers);
     }
 
     @Test
-    void textInHeadersOfAnyLengthIsKept(Amqp amqp) throws Exception {
+    void textInHeadersOfAnyLengthIsKept(AmqpTestContext amqp) throws Exception {
         String text = "ä€𝄞".repeat(2_000);
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
@@ -121,47 +121,47 @@ class PublishAndConsumeTest {
                 queue,
                 new BasicProperties.Builder().headers(Map.of("text", text)).build(),
                 new byte[1]);
-        LongString got = (LongString) Amqp.take(channel, queue).getProps().getHeaders().get("text");
-        assertThat(Amqp.text(got.getBytes())).isEqualTo(text);
+        LongString got = (LongString) AmqpTestContext.take(channel, queue).getProps().getHeaders().get("text");
+        assertThat(AmqpTestContext.text(got.getBytes())).isEqualTo(text);
     }
 
     @Test
-    void getOnAnEmptyQueueAnswersEmptyAndOtherwiseTellsHowManyAreLeft(Amqp amqp) throws Exception {
+    void getReturnsEmptyOrTheRemainingCount(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         assertThat(channel.basicGet(queue, false)).isNull();
-        Amqp.send(channel, queue, "a", "b", "c");
-        assertThat(Amqp.take(channel, queue).getMessageCount()).isEqualTo(2);
-        assertThat(Amqp.take(channel, queue).getMessageCount()).isEqualTo(1);
-        assertThat(Amqp.take(channel, queue).getMessageCount()).isZero();
+        AmqpTestContext.send(channel, queue, "a", "b", "c");
+        assertThat(AmqpTestContext.take(channel, queue).getMessageCount()).isEqualTo(2);
+        assertThat(AmqpTestContext.take(channel, queue).getMessageCount()).isEqualTo(1);
+        assertThat(AmqpTestContext.take(channel, queue).getMessageCount()).isZero();
         assertThat(channel.basicGet(queue, false)).isNull();
     }
 
     @Test
-    void consumersOfOneQueueShareItsMessages(Amqp amqp) throws Exception {
+    void consumersOfOneQueueShareItsMessages(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         Channel one = amqp.channel();
         Channel other = amqp.channel();
         one.basicQos(1);
         other.basicQos(1);
-        Inbox first = Inbox.on(one, queue);
-        Inbox second = Inbox.on(other, queue);
-        Amqp.send(channel, queue, "a", "b");
+        RecordingConsumer first = RecordingConsumer.on(one, queue);
+        RecordingConsumer second = RecordingConsumer.on(other, queue);
+        AmqpTestContext.send(channel, queue, "a", "b");
         assertThat(List.of(first.nextText(), second.nextText()))
                 .containsExactlyInAnyOrder("a", "b");
     }
 
     @Test
-    void aConsumerDoesNotGetWhatComesAfterItsCancel(Amqp amqp) throws Exception {
+    void cancelledConsumerGetsNoLaterMessages(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Inbox inbox = Inbox.on(channel, queue, true, Map.of());
-        Amqp.send(channel, queue, "before");
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue, true, Map.of());
+        AmqpTestContext.send(channel, queue, "before");
         assertThat(inbox.nextText()).isEqualTo("before");
         channel.basicCancel(inbox.getConsumerTag());
-        Amqp.send(channel, queue, "after");
-        assertThat(Amqp.takeText(channel, queue)).isEqualTo("after");
+        AmqpTestContext.send(channel, queue, "after");
+        assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("after");
         assertThat(inbox.isEmpty()).isTrue();
     }
 }

@@ -17,7 +17,7 @@ import java.util.Map;
 @AmqpTest
 class QueuesTest {
 
-    private static boolean exists(Amqp amqp, String queue) throws Exception {
+    private static boolean exists(AmqpTestContext amqp, String queue) throws Exception {
         Channel channel = amqp.channel();
         try {
             channel.queueDeclarePassive(queue);
@@ -30,91 +30,91 @@ class QueuesTest {
     }
 
     @Test
-    void theServerNamesAQueueThatHasNone(Amqp amqp) throws Exception {
+    void theServerNamesAQueueThatHasNone(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String one = channel.queueDeclare().getQueue();
         String other = channel.queueDeclare().getQueue();
         assertThat(one).startsWith("amq.gen-").isNotEqualTo(other);
         // An empty name means the last one that this channel declared.
         channel.queueBind("", "amq.direct", "it-" + other);
-        channel.basicPublish("amq.direct", "it-" + other, null, Amqp.bytes("m"));
-        assertThat(Amqp.takeText(channel, other)).isEqualTo("m");
-        assertThat(Amqp.ready(channel, one)).isZero();
+        channel.basicPublish("amq.direct", "it-" + other, null, AmqpTestContext.bytes("m"));
+        assertThat(AmqpTestContext.takeText(channel, other)).isEqualTo("m");
+        assertThat(AmqpTestContext.readyCount(channel, one)).isZero();
     }
 
     @Test
-    void anExclusiveQueueBelongsToItsConnection(Amqp amqp) throws Exception {
+    void anExclusiveQueueBelongsToItsConnection(AmqpTestContext amqp) throws Exception {
         Connection owner = amqp.connect();
         String queue = amqp.queueName();
         owner.createChannel().queueDeclare(queue, false, true, false, null);
         // All channels of the connection may use it.
-        assertThat(Amqp.ready(owner.createChannel(), queue)).isZero();
-        Channel stranger = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(
+        assertThat(AmqpTestContext.readyCount(owner.createChannel(), queue)).isZero();
+        Channel otherChannel = amqp.channel();
+        ExpectedClose.verify(
+                ExpectedClose.channel(
                         405,
                         "cannot obtain exclusive access to locked queue '"
                                 + queue
                                 + "' in vhost '/'"),
-                stranger,
-                () -> stranger.queueDeclarePassive(queue));
+                otherChannel,
+                () -> otherChannel.queueDeclarePassive(queue));
         Channel another = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(405, "RESOURCE_LOCKED"), another, () -> Inbox.on(another, queue));
+        ExpectedClose.verify(
+                ExpectedClose.channel(405, "RESOURCE_LOCKED"), another, () -> RecordingConsumer.on(another, queue));
         owner.close();
-        Conditions.await("the queue to go", Amqp.SOON, () -> !exists(amqp, queue));
+        Conditions.await("the queue to go", AmqpTestContext.TIMEOUT, () -> !exists(amqp, queue));
     }
 
     @Test
-    void anExclusiveQueueGoesWithABrokenConnection(Amqp amqp) throws Exception {
+    void exclusiveQueueIsDeletedWhenItsConnectionBreaks(AmqpTestContext amqp) throws Exception {
         Connection owner = amqp.connect();
         String queue = owner.createChannel().queueDeclare().getQueue();
         owner.abort();
-        Conditions.await("the queue to go", Amqp.SOON, () -> !exists(amqp, queue));
+        Conditions.await("the queue to go", AmqpTestContext.TIMEOUT, () -> !exists(amqp, queue));
     }
 
     @Test
-    void anAutoDeleteQueueGoesWithItsLastConsumer(Amqp amqp) throws Exception {
+    void autoDeleteQueueIsDeletedWithItsLastConsumer(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queueName();
         channel.queueDeclare(queue, false, false, true, null);
         // It waits for the first one.
         assertThat(exists(amqp, queue)).isTrue();
-        Inbox one = Inbox.on(channel, queue);
+        RecordingConsumer one = RecordingConsumer.on(channel, queue);
         Channel second = amqp.channel();
-        Inbox.on(second, queue);
+        RecordingConsumer.on(second, queue);
         channel.basicCancel(one.getConsumerTag());
         assertThat(exists(amqp, queue)).isTrue();
         second.close();
-        Conditions.await("the queue to go", Amqp.SOON, () -> !exists(amqp, queue));
+        Conditions.await("the queue to go", AmqpTestContext.TIMEOUT, () -> !exists(amqp, queue));
     }
 
     @Test
-    void aChannelIsClosedWhenItsAutoDeleteQueueIsGone(Amqp amqp) throws Exception {
+    void channelCloseCompletesAfterItsAutoDeleteQueueIsDeleted(AmqpTestContext amqp) throws Exception {
         Channel closing = amqp.channel();
         String queue = amqp.queueName();
         closing.queueDeclare(queue, false, false, true, null);
-        Inbox.on(closing, queue);
+        RecordingConsumer.on(closing, queue);
         closing.close();
         assertThat(exists(amqp, queue)).isFalse();
         Channel failing = amqp.channel();
         failing.queueDeclare(queue, false, false, true, null);
-        Inbox.on(failing, queue);
-        ClosedBy.verify(
-                ClosedBy.channel(404, "no queue"), failing, () -> failing.basicGet("none", true));
+        RecordingConsumer.on(failing, queue);
+        ExpectedClose.verify(
+                ExpectedClose.channel(404, "no queue"), failing, () -> failing.basicGet("none", true));
         assertThat(exists(amqp, queue)).isFalse();
     }
 
     @Test
-    void aConnectionIsClosedForAnErrorWhenItsQueuesAreGone(Amqp amqp) throws Exception {
+    void connectionIsClosedForAnErrorAfterItsQueuesAreDeleted(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exclusive = amqp.queueName();
         channel.queueDeclare(exclusive, false, true, false, null);
         String autoDelete = amqp.queueName();
         channel.queueDeclare(autoDelete, true, false, true, null);
-        Inbox.on(channel, autoDelete);
-        ClosedBy.verify(
-                ClosedBy.connection(540, "requeue=false"),
+        RecordingConsumer.on(channel, autoDelete);
+        ExpectedClose.verify(
+                ExpectedClose.connection(540, "requeue=false"),
                 channel,
                 () -> channel.basicRecover(false));
         assertThat(exists(amqp, exclusive)).isFalse();
@@ -122,59 +122,59 @@ class QueuesTest {
     }
 
     @Test
-    void anExclusiveConsumerIsAlone(Amqp amqp) throws Exception {
+    void anExclusiveConsumerIsAlone(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        channel.basicConsume(queue, true, "", false, true, null, nothing(channel));
+        channel.basicConsume(queue, true, "", false, true, null, noOpConsumer(channel));
         Channel other = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(403, "queue '" + queue + "' in vhost '/' in exclusive use"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(403, "queue '" + queue + "' in vhost '/' in exclusive use"),
                 other,
-                () -> Inbox.on(other, queue));
+                () -> RecordingConsumer.on(other, queue));
         channel.close();
         Channel next = amqp.channel();
-        Inbox.on(next, queue);
+        RecordingConsumer.on(next, queue);
         Channel late = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(403, "in exclusive use"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(403, "in exclusive use"),
                 late,
-                () -> late.basicConsume(queue, true, "", false, true, null, nothing(late)));
+                () -> late.basicConsume(queue, true, "", false, true, null, noOpConsumer(late)));
     }
 
-    private static com.rabbitmq.client.Consumer nothing(Channel channel) {
+    private static com.rabbitmq.client.Consumer noOpConsumer(Channel channel) {
         return new com.rabbitmq.client.DefaultConsumer(channel);
     }
 
     @Test
-    void aMissingQueueClosesTheChannelAndNotTheConnection(Amqp amqp) throws Exception {
+    void aMissingQueueClosesTheChannelAndNotTheConnection(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queueName();
-        ClosedBy.verify(
-                ClosedBy.channel(404, "no queue '" + queue + "' in vhost '/'"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(404, "no queue '" + queue + "' in vhost '/'"),
                 channel,
                 () -> channel.queueDeclarePassive(queue));
         assertThat(channel.getConnection().createChannel().queueDeclare().getQueue()).isNotEmpty();
         Channel getter = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(404, "no queue"), getter, () -> getter.basicGet(queue, true));
+        ExpectedClose.verify(
+                ExpectedClose.channel(404, "no queue"), getter, () -> getter.basicGet(queue, true));
         Channel consumer = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(404, "no queue"), consumer, () -> Inbox.on(consumer, queue));
+        ExpectedClose.verify(
+                ExpectedClose.channel(404, "no queue"), consumer, () -> RecordingConsumer.on(consumer, queue));
         Channel binder = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(404, "no queue"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(404, "no queue"),
                 binder,
                 () -> binder.queueBind(queue, "amq.direct", "k"));
     }
 
     @Test
-    void declaringTheSameAgainTellsItsCounts(Amqp amqp) throws Exception {
+    void equivalentRedeclareReturnsTheCounts(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of("x-message-ttl", 3_600_000));
-        Amqp.send(channel, queue, "a", "b");
-        Amqp.awaitReady(channel, queue, 2);
+        AmqpTestContext.send(channel, queue, "a", "b");
+        AmqpTestContext.awaitReady(channel, queue, 2);
         channel.basicQos(1);
-        Inbox inbox = Inbox.on(channel, queue);
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         inbox.next();
         // Numbers of any width are the same.
         Queue.DeclareOk again =
@@ -185,11 +185,11 @@ class QueuesTest {
     }
 
     @Test
-    void declaringAnotherOfThatNameIsRefused(Amqp amqp) throws Exception {
+    void inequivalentRedeclareIsRejected(AmqpTestContext amqp) throws Exception {
         String queue = amqp.queue(amqp.channel(), Map.of("x-max-length", 5));
         Channel durable = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(
+        ExpectedClose.verify(
+                ExpectedClose.channel(
                         406,
                         "inequivalent arg 'durable' for queue '"
                                 + queue
@@ -197,19 +197,19 @@ class QueuesTest {
                 durable,
                 () -> durable.queueDeclare(queue, false, false, false, Map.of("x-max-length", 5)));
         Channel length = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "inequivalent arg 'x-max-length'"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "inequivalent arg 'x-max-length'"),
                 length,
                 () -> length.queueDeclare(queue, true, false, false, Map.of("x-max-length", 6)));
         Channel none = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "received none but current is the value '5'"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "received none but current is the value '5'"),
                 none,
                 () -> none.queueDeclare(queue, true, false, false, Map.of()));
     }
 
     @Test
-    void argumentsWithoutSenseAreRefused(Amqp amqp) throws Exception {
+    void invalidArgumentsAreRejected(AmqpTestContext amqp) throws Exception {
         Map<String, Object> wrong =
                 Map.of(
                         "x-message-ttl",
@@ -226,8 +226,8 @@ class QueuesTest {
                         "explode");
         for (Map.Entry<String, Object> argument : wrong.entrySet()) {
             Channel channel = amqp.channel();
-            ClosedBy.verify(
-                    ClosedBy.channel(406, "invalid arg '" + argument.getKey() + "'"),
+            ExpectedClose.verify(
+                    ExpectedClose.channel(406, "invalid arg '" + argument.getKey() + "'"),
                     channel,
                     () ->
                             channel.queueDeclare(
@@ -240,47 +240,47 @@ class QueuesTest {
     }
 
     @Test
-    void anArgumentThatNobodyKnowsIsKept(Amqp amqp) throws Exception {
+    void unknownArgumentIsKept(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of("x-something-else", "yes"));
         channel.queueDeclare(queue, true, false, false, Map.of("x-something-else", "yes"));
-        Amqp.send(channel, queue, "a");
-        assertThat(Amqp.takeText(channel, queue)).isEqualTo("a");
+        AmqpTestContext.send(channel, queue, "a");
+        assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("a");
     }
 
     @Test
-    void purgeAndDeleteTellHowManyMessagesWereReady(Amqp amqp) throws Exception {
+    void purgeAndDeleteReturnTheReadyCount(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b", "c");
-        Amqp.awaitReady(channel, queue, 3);
+        AmqpTestContext.send(channel, queue, "a", "b", "c");
+        AmqpTestContext.awaitReady(channel, queue, 3);
         long tag = channel.basicGet(queue, false).getEnvelope().getDeliveryTag();
         assertThat(channel.queuePurge(queue).getMessageCount()).isEqualTo(2);
         assertThat(channel.queuePurge(queue).getMessageCount()).isZero();
         // What is in hand was not purged.
         channel.basicNack(tag, false, true);
-        Amqp.awaitReady(channel, queue, 1);
-        Amqp.send(channel, queue, "d");
-        Amqp.awaitReady(channel, queue, 2);
+        AmqpTestContext.awaitReady(channel, queue, 1);
+        AmqpTestContext.send(channel, queue, "d");
+        AmqpTestContext.awaitReady(channel, queue, 2);
         assertThat(channel.queueDelete(queue).getMessageCount()).isEqualTo(2);
         assertThat(channel.queueDelete(queue).getMessageCount()).isZero();
     }
 
     @Test
-    void aQueueIsDeletedOnlyIfItIsEmptyOrUnusedWhenAskedSo(Amqp amqp) throws Exception {
+    void deleteHonorsIfEmptyAndIfUnused(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a");
-        Amqp.awaitReady(channel, queue, 1);
-        ClosedBy.verify(
-                ClosedBy.channel(406, "queue '" + queue + "' in vhost '/' not empty"),
+        AmqpTestContext.send(channel, queue, "a");
+        AmqpTestContext.awaitReady(channel, queue, 1);
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "queue '" + queue + "' in vhost '/' not empty"),
                 channel,
                 () -> channel.queueDelete(queue, false, true));
         Channel consumer = amqp.channel();
-        Inbox.on(consumer, queue, true, Map.of()).next();
+        RecordingConsumer.on(consumer, queue, true, Map.of()).next();
         Channel other = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "queue '" + queue + "' in vhost '/' in use"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "queue '" + queue + "' in vhost '/' in use"),
                 other,
                 () -> other.queueDelete(queue, true, false));
         consumer.close();
@@ -290,11 +290,11 @@ class QueuesTest {
     }
 
     @Test
-    void aQueueThatIsDeclaredAgainIsEmpty(Amqp amqp) throws Exception {
+    void aQueueThatIsDeclaredAgainIsEmpty(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         for (int round = 0; round < 20; round++) {
-            Amqp.send(channel, queue, "a");
+            AmqpTestContext.send(channel, queue, "a");
             channel.queueDelete(queue);
             Queue.DeclareOk fresh = channel.queueDeclare(queue, true, false, false, null);
             assertThat(fresh.getMessageCount()).as("round %d", round).isZero();
@@ -302,18 +302,18 @@ class QueuesTest {
     }
 
     @Test
-    void anUnboundQueueGetsNothing(Amqp amqp) throws Exception {
+    void anUnboundQueueGetsNothing(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchange(channel, "direct");
         String queue = amqp.boundQueue(channel, exchange, "k");
         channel.queueBind(queue, exchange, "k", Map.of("other", "binding"));
         channel.queueUnbind(queue, exchange, "k");
-        channel.basicPublish(exchange, "k", null, Amqp.bytes("by the other binding"));
-        assertThat(Amqp.takeText(channel, queue)).isEqualTo("by the other binding");
+        channel.basicPublish(exchange, "k", null, AmqpTestContext.bytes("by the other binding"));
+        assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("by the other binding");
         channel.queueUnbind(queue, exchange, "k", Map.of("other", "binding"));
         // A binding that is not there is no error.
         channel.queueUnbind(queue, exchange, "k");
-        channel.basicPublish(exchange, "k", null, Amqp.bytes("m"));
-        assertThat(Amqp.drain(channel, queue)).isEmpty();
+        channel.basicPublish(exchange, "k", null, AmqpTestContext.bytes("m"));
+        assertThat(AmqpTestContext.drain(channel, queue)).isEmpty();
     }
 }

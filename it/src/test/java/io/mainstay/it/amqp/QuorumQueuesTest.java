@@ -15,7 +15,7 @@ import java.util.Map;
 class QuorumQueuesTest {
 
     @Test
-    void aMessageThatFailsTooOftenIsDead(Amqp amqp) throws Exception {
+    void messageOverTheDeliveryLimitIsDeadLettered(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String dead = amqp.queue(channel);
         String queue =
@@ -30,8 +30,8 @@ class QuorumQueuesTest {
                                 "",
                                 "x-dead-letter-routing-key",
                                 dead));
-        Amqp.send(channel, queue, "m");
-        Inbox inbox = Inbox.on(channel, queue);
+        AmqpTestContext.send(channel, queue, "m");
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         for (int i = 0; i < 3; i++) {
             Delivery delivery = inbox.next();
             Map<String, Object> headers = delivery.getProperties().getHeaders();
@@ -40,33 +40,33 @@ class QuorumQueuesTest {
             }
             channel.basicNack(delivery.getEnvelope().getDeliveryTag(), false, true);
         }
-        GetResponse got = Amqp.take(channel, dead);
+        GetResponse got = AmqpTestContext.take(channel, dead);
         assertThat(got.getProps().getHeaders().get("x-first-death-reason"))
                 .hasToString("delivery_limit");
     }
 
     /// As in RabbitMQ 3.13, which this node says it is: later versions drop it after 20 times.
     @Test
-    void aMessageComesAgainAsOftenAsItIsReturned(Amqp amqp) throws Exception {
+    void messageIsRedeliveredWithoutLimitByDefault(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of("x-queue-type", "quorum"));
-        Amqp.send(channel, queue, "m");
-        Inbox inbox = Inbox.on(channel, queue);
+        AmqpTestContext.send(channel, queue, "m");
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         for (int i = 0; i < 300; i++) {
             channel.basicNack(inbox.next().getEnvelope().getDeliveryTag(), false, true);
         }
         assertThat(inbox.next().getProperties().getHeaders().get("x-delivery-count"))
                 .hasToString("300");
         channel.close();
-        GetResponse got = Amqp.take(amqp.channel(), queue);
+        GetResponse got = AmqpTestContext.take(amqp.channel(), queue);
         assertThat(got.getProps().getHeaders().get("x-delivery-count")).hasToString("301");
     }
 
     @Test
-    void itMustBeDurableAndShared(Amqp amqp) throws Exception {
+    void quorumQueueMustBeDurableAndNotExclusive(AmqpTestContext amqp) throws Exception {
         Channel transientOne = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "invalid property 'non-durable'"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "invalid property 'non-durable'"),
                 transientOne,
                 () ->
                         transientOne.queueDeclare(
@@ -76,8 +76,8 @@ class QuorumQueuesTest {
                                 false,
                                 Map.of("x-queue-type", "quorum")));
         Channel exclusive = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "invalid property 'exclusive-owner'"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "invalid property 'exclusive-owner'"),
                 exclusive,
                 () ->
                         exclusive.queueDeclare(
@@ -89,11 +89,11 @@ class QuorumQueuesTest {
     }
 
     @Test
-    void anotherTypeOfThatNameIsRefused(Amqp amqp) throws Exception {
+    void redeclareWithAnotherTypeIsRejected(AmqpTestContext amqp) throws Exception {
         String queue = amqp.queue(amqp.channel(), Map.of("x-queue-type", "quorum"));
         Channel channel = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "inequivalent arg 'x-queue-type'"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "inequivalent arg 'x-queue-type'"),
                 channel,
                 () ->
                         channel.queueDeclare(
@@ -101,10 +101,10 @@ class QuorumQueuesTest {
     }
 
     @Test
-    void aTypeThatNobodyKnowsIsRefused(Amqp amqp) throws Exception {
+    void unknownTypeIsRejected(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "invalid arg 'x-queue-type'"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "invalid arg 'x-queue-type'"),
                 channel,
                 () -> amqp.queue(channel, Map.of("x-queue-type", "strange")));
     }

@@ -18,11 +18,11 @@ class ReconnectTest {
     private static final int TIMES = 60;
 
     /// Opens a connection whose socket a test can close as a failing network does: without a word of AMQP.
-    private static final class Breakable {
+    private static final class BreakableConnector {
         final AtomicReference<Socket> socket = new AtomicReference<>();
         final Connection connection;
 
-        Breakable(Broker broker) throws Exception {
+        BreakableConnector(BrokerFixture broker) throws Exception {
             ConnectionFactory factory = broker.factory();
             factory.setSocketConfigurator(socket::set);
             connection = factory.newConnection();
@@ -34,24 +34,24 @@ class ReconnectTest {
     }
 
     @Test
-    void itsExclusiveQueueIsDeclaredAgain(Amqp amqp, Broker broker) throws Exception {
+    void itsExclusiveQueueIsDeclaredAgain(AmqpTestContext amqp, BrokerFixture broker) throws Exception {
         String queue = amqp.queueName();
         for (int i = 0; i < TIMES; i++) {
-            Breakable client = new Breakable(broker);
+            BreakableConnector client = new BreakableConnector(broker);
             Channel channel = client.connection.createChannel();
             assertThat(channel.queueDeclare(queue, false, true, false, null).getMessageCount())
                     .isZero();
-            Amqp.send(channel, queue, "old");
+            AmqpTestContext.send(channel, queue, "old");
             client.breakOff();
         }
     }
 
     @Test
-    void itsExclusiveConsumerConsumesAgain(Amqp amqp, Broker broker) throws Exception {
+    void itsExclusiveConsumerConsumesAgain(AmqpTestContext amqp, BrokerFixture broker) throws Exception {
         String queue = amqp.queue(amqp.channel());
         for (int i = 0; i < TIMES; i++) {
-            Breakable client = new Breakable(broker);
-            Inbox.exclusive(client.connection.createChannel(), queue);
+            BreakableConnector client = new BreakableConnector(broker);
+            RecordingConsumer.exclusive(client.connection.createChannel(), queue);
             client.breakOff();
         }
     }

@@ -23,31 +23,31 @@ class RequestsInMemoryTest {
                     "^mainstay_journal_syncs_total(?:\\{[^}]*})? (\\S+)$", Pattern.MULTILINE);
 
     @Test
-    void requestsOverExclusiveQueuesDoNotWaitForTheDisk(Amqp amqp) throws Exception {
+    void requestsOverExclusiveQueuesDoNotWaitForTheDisk(AmqpTestContext amqp) throws Exception {
         assumeTrue(amqp.broker().isMainstay(), "syncs are counted in our own node");
-        Channel asker = amqp.confirming();
-        Channel server = amqp.confirming();
+        Channel asker = amqp.confirmChannel();
+        Channel server = amqp.confirmChannel();
         String requests = server.queueDeclare().getQueue();
-        String answers = asker.queueDeclare().getQueue();
-        Inbox asked = Inbox.on(server, requests, false, Map.of());
-        Inbox answered = Inbox.on(asker, answers, false, Map.of());
+        String responses = asker.queueDeclare().getQueue();
+        RecordingConsumer asked = RecordingConsumer.on(server, requests, false, Map.of());
+        RecordingConsumer answered = RecordingConsumer.on(asker, responses, false, Map.of());
         double before = syncs(amqp.broker());
         long begun = System.nanoTime();
         for (int i = 0; i < REQUESTS; i++) {
             BasicProperties request =
                     new BasicProperties.Builder()
-                            .replyTo(answers)
+                            .replyTo(responses)
                             .correlationId(Integer.toString(i))
                             .build();
-            Amqp.publish(asker, "", requests, request, "question");
-            asker.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+            AmqpTestContext.publish(asker, "", requests, request, "question");
+            asker.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
             Delivery question = asked.next();
             server.basicAck(question.getEnvelope().getDeliveryTag(), false);
-            Amqp.publish(server, "", answers, question.getProperties(), "answer");
-            server.waitForConfirmsOrDie(Amqp.SOON.toMillis());
-            Delivery answer = answered.next();
-            asker.basicAck(answer.getEnvelope().getDeliveryTag(), false);
-            assertThat(answer.getProperties().getCorrelationId()).isEqualTo(Integer.toString(i));
+            AmqpTestContext.publish(server, "", responses, question.getProperties(), "answer");
+            server.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
+            Delivery response = answered.next();
+            asker.basicAck(response.getEnvelope().getDeliveryTag(), false);
+            assertThat(response.getProperties().getCorrelationId()).isEqualTo(Integer.toString(i));
         }
         // Two messages each: were one synced before it goes on, there would be two for each. What
         // nobody waits for is synced ten times a second.
@@ -55,7 +55,7 @@ class RequestsInMemoryTest {
         assertThat(syncs(amqp.broker()) - before).isLessThan(REQUESTS / 2.0 + anyway);
     }
 
-    private static double syncs(Broker broker) throws Exception {
+    private static double syncs(BrokerFixture broker) throws Exception {
         Matcher found = SYNCS.matcher(broker.metrics());
         assertThat(found.find()).as("a count of syncs").isTrue();
         return Double.parseDouble(found.group(1));

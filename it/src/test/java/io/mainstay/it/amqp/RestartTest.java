@@ -22,15 +22,15 @@ import java.util.Map;
 class RestartTest {
     private static final BasicProperties PERSISTENT = MessageProperties.MINIMAL_PERSISTENT_BASIC;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void durableThingsAreThereAfterwardsAndOthersAreNot() throws Exception {
+    void onlyDurableStateSurvivesARestart() throws Exception {
         assumeTrue(
-                System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node is restarted");
-        try (NodeProcess node = NodeProcess.start(folder)) {
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node is restarted");
+        try (NodeProcess node = NodeProcess.start(directory)) {
             assumeTrue(node.amqpPort() != 0, "the node has no head for AMQP");
-            Broker broker = Broker.of(node);
+            BrokerFixture broker = BrokerFixture.of(node);
             for (boolean gently : new boolean[] {true, false}) {
                 String suffix = gently ? "-term" : "-kill";
                 fill(broker, suffix);
@@ -45,7 +45,7 @@ class RestartTest {
         }
     }
 
-    private static void fill(Broker broker, String suffix) throws Exception {
+    private static void fill(BrokerFixture broker, String suffix) throws Exception {
         try (Connection connection = broker.factory().newConnection()) {
             Channel channel = connection.createChannel();
             channel.exchangeDeclare("durable" + suffix, "topic", true);
@@ -56,11 +56,11 @@ class RestartTest {
             channel.queueBind("durable" + suffix, "durable" + suffix, "a.*");
             channel.confirmSelect();
             for (int i = 0; i < 100; i++) {
-                Amqp.publish(channel, "durable" + suffix, "a.b", PERSISTENT, "m" + i);
+                AmqpTestContext.publish(channel, "durable" + suffix, "a.b", PERSISTENT, "m" + i);
             }
-            Amqp.publish(
+            AmqpTestContext.publish(
                     channel, "", "durable" + suffix, MessageProperties.MINIMAL_BASIC, "transient");
-            channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+            channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
             // Ten are gone, ten are in hand when the node ends.
             for (int i = 0; i < 10; i++) {
                 channel.basicGet("durable" + suffix, true);
@@ -71,25 +71,25 @@ class RestartTest {
             channel.close();
         }
         try (Connection connection = broker.factory().newConnection()) {
-            Amqp.awaitReady(connection.createChannel(), "durable" + suffix, 91);
+            AmqpTestContext.awaitReady(connection.createChannel(), "durable" + suffix, 91);
         }
     }
 
-    private static void check(Broker broker, String suffix) throws Exception {
+    private static void check(BrokerFixture broker, String suffix) throws Exception {
         try (Connection connection = broker.factory().newConnection()) {
             Channel channel = connection.createChannel();
             channel.exchangeDeclarePassive("durable" + suffix);
             channel.queueDeclare(
                     "durable" + suffix, true, false, false, Map.of("x-max-priority", 3));
-            Amqp.publish(channel, "durable" + suffix, "a.b", PERSISTENT, "new");
+            AmqpTestContext.publish(channel, "durable" + suffix, "a.b", PERSISTENT, "new");
             for (int i = 10; i < 100; i++) {
-                GetResponse got = Amqp.take(channel, "durable" + suffix);
-                assertThat(Amqp.text(got)).isEqualTo("m" + i);
+                GetResponse got = AmqpTestContext.take(channel, "durable" + suffix);
+                assertThat(AmqpTestContext.text(got)).isEqualTo("m" + i);
             }
             // A transient message of a durable queue is kept; RabbitMQ may drop it.
-            assertThat(Amqp.takeText(channel, "durable" + suffix)).isEqualTo("transient");
-            assertThat(Amqp.takeText(channel, "durable" + suffix)).isEqualTo("new");
-            assertThat(Amqp.drain(channel, "durable" + suffix)).isEmpty();
+            assertThat(AmqpTestContext.takeText(channel, "durable" + suffix)).isEqualTo("transient");
+            assertThat(AmqpTestContext.takeText(channel, "durable" + suffix)).isEqualTo("new");
+            assertThat(AmqpTestContext.drain(channel, "durable" + suffix)).isEmpty();
             assertThat(exists(connection, c -> c.queueDeclarePassive("transient" + suffix)))
                     .as("the transient queue")
                     .isFalse();
@@ -99,14 +99,14 @@ class RestartTest {
         }
     }
 
-    private interface Look {
-        void look(Channel channel) throws IOException;
+    private interface PassiveDeclare {
+        void declare(Channel channel) throws IOException;
     }
 
-    private static boolean exists(Connection connection, Look look) throws Exception {
+    private static boolean exists(Connection connection, PassiveDeclare declare) throws Exception {
         Channel channel = connection.createChannel();
         try {
-            look.look(channel);
+            declare.declare(channel);
             return true;
         } catch (IOException gone) {
             return false;

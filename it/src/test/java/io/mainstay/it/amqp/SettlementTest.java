@@ -15,22 +15,22 @@ import java.util.List;
 class SettlementTest {
 
     @Test
-    void anAcknowledgedMessageIsGone(Amqp amqp) throws Exception {
+    void anAcknowledgedMessageIsGone(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a");
+        AmqpTestContext.send(channel, queue, "a");
         GetResponse got = channel.basicGet(queue, false);
         channel.basicAck(got.getEnvelope().getDeliveryTag(), false);
         channel.close();
-        assertThat(Amqp.drain(amqp.channel(), queue)).isEmpty();
+        assertThat(AmqpTestContext.drain(amqp.channel(), queue)).isEmpty();
     }
 
     @Test
-    void ackOfSeveralTakesAllUpToTheTag(Amqp amqp) throws Exception {
+    void multipleAckCoversAllUpToTheTag(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b", "c", "d");
-        Inbox inbox = Inbox.on(channel, queue);
+        AmqpTestContext.send(channel, queue, "a", "b", "c", "d");
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         inbox.nextTexts(2);
         long third = inbox.next().getEnvelope().getDeliveryTag();
         inbox.next();
@@ -40,31 +40,31 @@ class SettlementTest {
     }
 
     @Test
-    void ackOfSeveralWithTagZeroTakesAll(Amqp amqp) throws Exception {
+    void multipleAckWithTagZeroCoversAll(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b");
-        Inbox.on(channel, queue).nextTexts(2);
+        AmqpTestContext.send(channel, queue, "a", "b");
+        RecordingConsumer.on(channel, queue).nextTexts(2);
         channel.basicAck(0, true);
         channel.close();
         assertThat(texts(amqp.channel(), queue)).isEmpty();
     }
 
     @Test
-    void aReturnedMessageComesBackToItsPlaceAndSaysSo(Amqp amqp) throws Exception {
+    void requeuedMessageKeepsItsPositionAndIsMarkedRedelivered(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b", "c");
+        AmqpTestContext.send(channel, queue, "a", "b", "c");
         GetResponse a = channel.basicGet(queue, false);
         GetResponse b = channel.basicGet(queue, false);
         channel.basicNack(b.getEnvelope().getDeliveryTag(), false, true);
         channel.basicReject(a.getEnvelope().getDeliveryTag(), true);
-        Amqp.awaitReady(channel, queue, 3);
+        AmqpTestContext.awaitReady(channel, queue, 3);
 
-        GetResponse first = Amqp.take(channel, queue);
-        GetResponse second = Amqp.take(channel, queue);
-        GetResponse third = Amqp.take(channel, queue);
-        assertThat(List.of(Amqp.text(first), Amqp.text(second), Amqp.text(third)))
+        GetResponse first = AmqpTestContext.take(channel, queue);
+        GetResponse second = AmqpTestContext.take(channel, queue);
+        GetResponse third = AmqpTestContext.take(channel, queue);
+        assertThat(List.of(AmqpTestContext.text(first), AmqpTestContext.text(second), AmqpTestContext.text(third)))
                 .containsExactly("a", "b", "c");
         assertThat(first.getEnvelope().isRedeliver()).isTrue();
         assertThat(second.getEnvelope().isRedeliver()).isTrue();
@@ -72,23 +72,23 @@ class SettlementTest {
     }
 
     @Test
-    void nackOfSeveralReturnsAllUpToTheTag(Amqp amqp) throws Exception {
+    void multipleNackRequeuesAllUpToTheTag(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b", "c");
+        AmqpTestContext.send(channel, queue, "a", "b", "c");
         channel.basicGet(queue, false);
         GetResponse b = channel.basicGet(queue, false);
         channel.basicGet(queue, false);
         channel.basicNack(b.getEnvelope().getDeliveryTag(), true, true);
-        Amqp.awaitReady(channel, queue, 2);
+        AmqpTestContext.awaitReady(channel, queue, 2);
         assertThat(texts(channel, queue)).containsExactly("a", "b");
     }
 
     @Test
-    void aRejectedMessageWithoutRequeueIsGone(Amqp amqp) throws Exception {
+    void aRejectedMessageWithoutRequeueIsGone(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b");
+        AmqpTestContext.send(channel, queue, "a", "b");
         GetResponse a = channel.basicGet(queue, false);
         channel.basicReject(a.getEnvelope().getDeliveryTag(), false);
         channel.close();
@@ -96,11 +96,11 @@ class SettlementTest {
     }
 
     @Test
-    void aReturnedMessageGoesToTheConsumerAgain(Amqp amqp) throws Exception {
+    void requeuedMessageIsRedeliveredToTheConsumer(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Inbox inbox = Inbox.on(channel, queue);
-        Amqp.send(channel, queue, "a");
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
+        AmqpTestContext.send(channel, queue, "a");
         for (int i = 0; i < 3; i++) {
             Delivery delivery = inbox.next();
             assertThat(delivery.getEnvelope().isRedeliver()).isEqualTo(i > 0);
@@ -110,102 +110,102 @@ class SettlementTest {
     }
 
     @Test
-    void recoverGivesBackAllThatTheChannelHolds(Amqp amqp) throws Exception {
+    void recoverRequeuesAllUnackedMessages(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b");
-        Inbox inbox = Inbox.on(channel, queue);
+        AmqpTestContext.send(channel, queue, "a", "b");
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         assertThat(inbox.nextTexts(2)).containsExactly("a", "b");
         channel.basicRecover(true);
         Delivery again = inbox.next();
-        assertThat(Amqp.text(again.getBody())).isEqualTo("a");
+        assertThat(AmqpTestContext.text(again.getBody())).isEqualTo("a");
         assertThat(again.getEnvelope().isRedeliver()).isTrue();
         assertThat(inbox.nextText()).isEqualTo("b");
     }
 
     @Test
-    void theEndOfAChannelReturnsWhatItHolds(Amqp amqp) throws Exception {
+    void closingAChannelRequeuesItsUnackedMessages(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b", "c");
-        Inbox inbox = Inbox.on(channel, queue);
+        AmqpTestContext.send(channel, queue, "a", "b", "c");
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         Delivery a = inbox.next();
         inbox.nextTexts(2);
         channel.basicAck(a.getEnvelope().getDeliveryTag(), false);
         channel.close();
         Channel next = amqp.channel();
-        Amqp.awaitReady(next, queue, 2);
+        AmqpTestContext.awaitReady(next, queue, 2);
         assertThat(texts(next, queue)).containsExactly("b", "c");
     }
 
     @Test
-    void theEndOfAConnectionReturnsWhatItHolds(Amqp amqp) throws Exception {
+    void closingAConnectionRequeuesItsUnackedMessages(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b");
-        Inbox.on(channel, queue).nextTexts(2);
+        AmqpTestContext.send(channel, queue, "a", "b");
+        RecordingConsumer.on(channel, queue).nextTexts(2);
         channel.getConnection().abort();
         Channel next = amqp.channel();
-        Amqp.awaitReady(next, queue, 2);
-        assertThat(Amqp.take(next, queue).getEnvelope().isRedeliver()).isTrue();
-        assertThat(Amqp.takeText(next, queue)).isEqualTo("b");
+        AmqpTestContext.awaitReady(next, queue, 2);
+        assertThat(AmqpTestContext.take(next, queue).getEnvelope().isRedeliver()).isTrue();
+        assertThat(AmqpTestContext.takeText(next, queue)).isEqualTo("b");
     }
 
     @Test
-    void aCancelledConsumerMaySettleWhatItGot(Amqp amqp) throws Exception {
+    void aCancelledConsumerMaySettleWhatItGot(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b");
-        Inbox inbox = Inbox.on(channel, queue);
+        AmqpTestContext.send(channel, queue, "a", "b");
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         Delivery a = inbox.next();
         Delivery b = inbox.next();
         channel.basicCancel(inbox.getConsumerTag());
         channel.basicAck(a.getEnvelope().getDeliveryTag(), false);
         channel.basicNack(b.getEnvelope().getDeliveryTag(), false, true);
-        Amqp.awaitReady(channel, queue, 1);
+        AmqpTestContext.awaitReady(channel, queue, 1);
         assertThat(texts(channel, queue)).containsExactly("b");
     }
 
     @Test
-    void aSecondAckClosesTheChannel(Amqp amqp) throws Exception {
+    void aSecondAckClosesTheChannel(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a");
+        AmqpTestContext.send(channel, queue, "a");
         long tag = channel.basicGet(queue, false).getEnvelope().getDeliveryTag();
         channel.basicAck(tag, false);
-        ClosedBy.verify(
-                ClosedBy.channel(406, "unknown delivery tag 1"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "unknown delivery tag 1"),
                 channel,
                 () -> channel.basicAck(tag, false));
     }
 
     @Test
-    void aTagOfAnotherChannelClosesTheChannel(Amqp amqp) throws Exception {
+    void aTagOfAnotherChannelClosesTheChannel(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a");
+        AmqpTestContext.send(channel, queue, "a");
         channel.basicGet(queue, false);
         Channel other = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "unknown delivery tag 1"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "unknown delivery tag 1"),
                 other,
                 () -> other.basicReject(1, false));
         assertThat(channel.isOpen()).isTrue();
     }
 
     @Test
-    void anAutomaticallyAcknowledgedDeliveryCannotBeAcknowledged(Amqp amqp) throws Exception {
+    void anAutomaticallyAcknowledgedDeliveryCannotBeAcknowledged(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a");
+        AmqpTestContext.send(channel, queue, "a");
         long tag = channel.basicGet(queue, true).getEnvelope().getDeliveryTag();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "unknown delivery tag"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "unknown delivery tag"),
                 channel,
                 () -> channel.basicAck(tag, false));
     }
 
     private static List<String> texts(Channel channel, String queue) throws Exception {
-        return Amqp.drain(channel, queue);
+        return AmqpTestContext.drain(channel, queue);
     }
 }

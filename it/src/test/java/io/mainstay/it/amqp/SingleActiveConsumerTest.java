@@ -18,57 +18,57 @@ class SingleActiveConsumerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "quorum"})
-    void theOthersWaitUntilTheActiveOneEnds(String type, Amqp amqp) throws Exception {
+    void standbyConsumersWaitUntilTheActiveOneCloses(String type, AmqpTestContext amqp) throws Exception {
         Channel publisher = amqp.channel();
         String queue = amqp.queue(publisher, Map.of(SINGLE, true, "x-queue-type", type));
         Channel first = amqp.channel();
-        Inbox active = Inbox.on(first, queue);
-        Inbox waiting = Inbox.on(amqp.channel(), queue);
-        Amqp.send(publisher, queue, "a", "b");
+        RecordingConsumer active = RecordingConsumer.on(first, queue);
+        RecordingConsumer waiting = RecordingConsumer.on(amqp.channel(), queue);
+        AmqpTestContext.send(publisher, queue, "a", "b");
         assertThat(active.nextTexts(2)).containsExactly("a", "b");
         assertThat(waiting.isEmpty()).isTrue();
         first.close();
         // What the first one held comes to the next one, in order and before what comes later.
-        Amqp.send(publisher, queue, "c");
+        AmqpTestContext.send(publisher, queue, "c");
         assertThat(waiting.nextTexts(3)).isEqualTo(List.of("a", "b", "c"));
     }
 
     @Test
-    void aFullActiveConsumerIsWaitedFor(Amqp amqp) throws Exception {
+    void fullActiveConsumerStaysActive(AmqpTestContext amqp) throws Exception {
         Channel publisher = amqp.channel();
         String queue = amqp.queue(publisher, Map.of(SINGLE, true));
         Channel first = amqp.channel();
         first.basicQos(1);
-        Inbox active = Inbox.on(first, queue);
-        Inbox waiting = Inbox.on(amqp.channel(), queue);
-        Amqp.send(publisher, queue, "a", "b");
+        RecordingConsumer active = RecordingConsumer.on(first, queue);
+        RecordingConsumer waiting = RecordingConsumer.on(amqp.channel(), queue);
+        AmqpTestContext.send(publisher, queue, "a", "b");
         var a = active.next();
-        Amqp.awaitReady(publisher, queue, 1);
+        AmqpTestContext.awaitReady(publisher, queue, 1);
         assertThat(waiting.isEmpty()).isTrue();
         first.basicAck(a.getEnvelope().getDeliveryTag(), false);
         assertThat(active.nextText()).isEqualTo("b");
     }
 
     @Test
-    void nothingIsGotFromAQuorumQueueBesideIt(Amqp amqp) throws Exception {
+    void getOnASingleActiveQuorumQueueIsRejected(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of(SINGLE, true, "x-queue-type", "quorum"));
-        Amqp.send(channel, queue, "m");
-        ClosedBy.verify(
-                ClosedBy.channel(
+        AmqpTestContext.send(channel, queue, "m");
+        ExpectedClose.verify(
+                ExpectedClose.channel(
                         405,
                         "basic.get operations are not supported by quorum queues with single active consumer"),
                 channel,
                 () -> channel.basicGet(queue, true));
-        assertThat(Inbox.on(amqp.channel(), queue).nextText()).isEqualTo("m");
+        assertThat(RecordingConsumer.on(amqp.channel(), queue).nextText()).isEqualTo("m");
     }
 
     @Test
-    void anExclusiveConsumerIsRefused(Amqp amqp) throws Exception {
+    void anExclusiveConsumerIsRejected(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of(SINGLE, true));
-        ClosedBy.verify(
-                ClosedBy.channel(403, "queue '" + queue + "' in vhost '/' in exclusive use"),
+        ExpectedClose.verify(
+                ExpectedClose.channel(403, "queue '" + queue + "' in vhost '/' in exclusive use"),
                 channel,
                 () ->
                         channel.basicConsume(

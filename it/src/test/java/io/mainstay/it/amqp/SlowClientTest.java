@@ -29,21 +29,21 @@ class SlowClientTest {
     private static final int BYTES = 64 << 10;
 
     /// Most that may be on the way to a client that does not read: the node's own bound and the sockets' buffers, with room.
-    private static final int ON_THE_WAY = 400;
+    private static final int MAX_IN_FLIGHT = 400;
 
     @Test
-    void whoDoesNotReadHoldsBackNobodyElseAndGetsEverythingLater(Amqp amqp) throws Exception {
-        Channel publisher = amqp.confirming();
+    void stalledReaderBlocksNoOtherClientAndCatchesUp(AmqpTestContext amqp) throws Exception {
+        Channel publisher = amqp.confirmChannel();
         String slow = amqp.queue(publisher);
         String other = amqp.queue(publisher);
-        Gate gate = new Gate();
+        PausableSocketFactory gate = new PausableSocketFactory();
         ConnectionFactory factory = amqp.broker().factory();
         factory.setRequestedHeartbeat(0);
         factory.setSocketFactory(gate);
         try (Connection connection = factory.newConnection()) {
             Channel reader = connection.createChannel();
-            Inbox inbox = Inbox.on(reader, slow, true, Map.of());
-            gate.shut();
+            RecordingConsumer inbox = RecordingConsumer.on(reader, slow, true, Map.of());
+            gate.pause();
             byte[] body = new byte[BYTES];
             for (int i = 0; i < MESSAGES; i++) {
                 body[0] = (byte) i;
@@ -51,18 +51,18 @@ class SlowClientTest {
                 publisher.basicPublish(
                         "", slow, MessageProperties.MINIMAL_PERSISTENT_BASIC, body.clone());
             }
-            publisher.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+            publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
 
-            Inbox others = Inbox.on(amqp.channel(), other, true, Map.of());
+            RecordingConsumer others = RecordingConsumer.on(amqp.channel(), other, true, Map.of());
             for (int i = 0; i < 100; i++) {
-                Amqp.store(publisher, other, "m" + i);
+                AmqpTestContext.sendConfirmed(publisher, other, "m" + i);
                 assertThat(others.nextText()).isEqualTo("m" + i);
             }
             assertThat(publisher.queueDeclarePassive(slow).getMessageCount())
                     .as("not sent to one who does not read")
-                    .isGreaterThan(MESSAGES - ON_THE_WAY);
+                    .isGreaterThan(MESSAGES - MAX_IN_FLIGHT);
 
-            gate.open();
+            gate.resume();
             for (int i = 0; i < MESSAGES; i++) {
                 byte[] got = inbox.next().getBody();
                 assertThat(got).hasSize(BYTES);
@@ -72,33 +72,33 @@ class SlowClientTest {
     }
 
     @Test
-    void whatACutOffConsumerHadInHandComesBackInOrderAndSaysSo(Amqp amqp) throws Exception {
-        Channel publisher = amqp.confirming();
+    void unackedMessagesOfADisconnectedConsumerAreRedeliveredInOrder(AmqpTestContext amqp) throws Exception {
+        Channel publisher = amqp.confirmChannel();
         String queue = amqp.queue(publisher);
-        Amqp.store(publisher, queue, "a", "b", "c", "d");
-        Gate gate = new Gate();
+        AmqpTestContext.sendConfirmed(publisher, queue, "a", "b", "c", "d");
+        PausableSocketFactory gate = new PausableSocketFactory();
         ConnectionFactory factory = amqp.broker().factory();
         factory.setSocketFactory(gate);
         Connection connection = factory.newConnection();
         Channel channel = connection.createChannel();
         channel.basicQos(3);
-        Inbox inbox = Inbox.on(channel, queue);
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         assertThat(inbox.nextTexts(3)).containsExactly("a", "b", "c");
 
-        gate.cut();
+        gate.reset();
 
-        Conditions.await("the client to notice", Amqp.SOON, () -> !connection.isOpen());
-        Amqp.awaitReady(publisher, queue, 4);
+        Conditions.await("the client to notice", AmqpTestContext.TIMEOUT, () -> !connection.isOpen());
+        AmqpTestContext.awaitReady(publisher, queue, 4);
         for (String text : new String[] {"a", "b", "c"}) {
-            com.rabbitmq.client.GetResponse got = Amqp.take(publisher, queue);
-            assertThat(Amqp.text(got)).isEqualTo(text);
+            com.rabbitmq.client.GetResponse got = AmqpTestContext.take(publisher, queue);
+            assertThat(AmqpTestContext.text(got)).isEqualTo(text);
             assertThat(got.getEnvelope().isRedeliver()).as(text).isTrue();
         }
-        assertThat(Amqp.take(publisher, queue).getEnvelope().isRedeliver()).isFalse();
+        assertThat(AmqpTestContext.take(publisher, queue).getEnvelope().isRedeliver()).isFalse();
     }
 
     /// Makes one socket whose reads can be held back, or that is closed without a word.
-    private static final class Gate extends SocketFactory {
+    private static final class PausableSocketFactory extends SocketFactory {
         private final Semaphore open = new Semaphore(1);
         private final Socket socket =
                 new Socket() {
@@ -106,9 +106,9 @@ class SlowClientTest {
                     public InputStream getInputStream() throws IOException {
                         return new FilterInputStream(super.getInputStream()) {
                             @Override
-                            public int read(byte[] to, int from, int most) throws IOException {
+                            public int read(byte[] to, int from, int max) throws IOException {
                                 pass();
-                                return super.read(to, from, most);
+                                return super.read(to, from, max);
                             }
                         };
                     }
@@ -119,15 +119,15 @@ class SlowClientTest {
             open.release();
         }
 
-        void shut() {
+        void pause() {
             open.acquireUninterruptibly();
         }
 
-        void open() {
+        void resume() {
             open.release();
         }
 
-        void cut() throws IOException {
+        void reset() throws IOException {
             // No farewell of TCP either.
             socket.setSoLinger(true, 0);
             socket.close();

@@ -35,7 +35,7 @@ class StreamAfterKillTest {
     private static final int WINDOW = 500;
     private static final String STREAM = "stream";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// Texts by offset, as readers have seen them.
     private final Map<Long, String> seen = new ConcurrentSkipListMap<>();
@@ -44,10 +44,10 @@ class StreamAfterKillTest {
 
     @Test
     void offsetsStayAndNothingConfirmedIsLost() throws Exception {
-        assumeTrue(System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node is killed");
-        try (NodeProcess node = NodeProcess.start(folder)) {
+        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node is killed");
+        try (NodeProcess node = NodeProcess.start(directory)) {
             assumeTrue(node.amqpPort() != 0, "the node has no head for AMQP");
-            Broker broker = Broker.of(node);
+            BrokerFixture broker = BrokerFixture.of(node);
             try (Connection connection = broker.factory().newConnection()) {
                 connection
                         .createChannel()
@@ -63,25 +63,25 @@ class StreamAfterKillTest {
     }
 
     /// Publishes and reads, and kills the node with messages under way.
-    private void round(Broker broker, NodeProcess node, Set<String> confirmed) throws Exception {
+    private void round(BrokerFixture broker, NodeProcess node, Set<String> confirmed) throws Exception {
         Connection connection = broker.factory().newConnection();
         try {
             Channel reader = connection.createChannel();
             reader.basicQos(WINDOW);
             reader.basicConsume(
-                    STREAM, false, Map.of("x-stream-offset", "next"), notesWhatItSees(reader));
+                    STREAM, false, Map.of("x-stream-offset", "next"), recordingConsumer(reader));
             Channel publisher = connection.createChannel();
             publisher.confirmSelect();
             for (int sent = 0; sent < CONFIRMED_PER_ROUND; sent += WINDOW) {
                 int first = published.get();
                 send(publisher);
-                publisher.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+                publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
                 for (int i = first; i < first + WINDOW; i++) {
                     confirmed.add("m" + i);
                 }
             }
             send(publisher);
-            Conditions.await("something to be read", Amqp.SOON, () -> !seen.isEmpty());
+            Conditions.await("something to be read", AmqpTestContext.TIMEOUT, () -> !seen.isEmpty());
             node.kill();
         } finally {
             connection.abort();
@@ -90,7 +90,7 @@ class StreamAfterKillTest {
 
     private void send(Channel publisher) throws IOException {
         for (int i = 0; i < WINDOW; i++) {
-            Amqp.publish(
+            AmqpTestContext.publish(
                     publisher,
                     "",
                     STREAM,
@@ -99,30 +99,30 @@ class StreamAfterKillTest {
         }
     }
 
-    private DefaultConsumer notesWhatItSees(Channel channel) {
+    private DefaultConsumer recordingConsumer(Channel channel) {
         return new DefaultConsumer(channel) {
             @Override
             public void handleDelivery(
                     String consumerTag, Envelope envelope, BasicProperties properties, byte[] body)
                     throws IOException {
-                seen.put((Long) properties.getHeaders().get("x-stream-offset"), Amqp.text(body));
+                seen.put((Long) properties.getHeaders().get("x-stream-offset"), AmqpTestContext.text(body));
                 channel.basicAck(envelope.getDeliveryTag(), false);
             }
         };
     }
 
-    private void check(Broker broker, Set<String> confirmed) throws Exception {
+    private void check(BrokerFixture broker, Set<String> confirmed) throws Exception {
         TreeMap<Long, String> there = new TreeMap<>();
         try (Connection connection = broker.factory().newConnection()) {
             Channel channel = connection.createChannel();
             channel.basicQos(WINDOW);
-            int messages = Amqp.ready(channel, STREAM);
-            Inbox inbox = Inbox.on(channel, STREAM, false, Map.of("x-stream-offset", "first"));
+            int messages = AmqpTestContext.readyCount(channel, STREAM);
+            RecordingConsumer inbox = RecordingConsumer.on(channel, STREAM, false, Map.of("x-stream-offset", "first"));
             for (long offset = 0; offset < messages; offset++) {
                 Delivery delivery = inbox.next();
                 assertThat(delivery.getProperties().getHeaders())
                         .containsEntry("x-stream-offset", offset);
-                there.put(offset, Amqp.text(delivery.getBody()));
+                there.put(offset, AmqpTestContext.text(delivery.getBody()));
                 if (offset % 100 == 99) {
                     channel.basicAck(delivery.getEnvelope().getDeliveryTag(), true);
                 }

@@ -52,15 +52,15 @@ class TlsTest {
     private static TestCertificate orders;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        assumeTrue(System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node's TLS");
-        own = TestCertificate.create(folder.resolve("node-tls"), "EC");
-        orders = TestCertificate.create(folder.resolve("orders-tls"), "RSA", SUBJECT);
-        Path clientCa = folder.resolve("ca.pem");
+    static void start(@TempDir Path directory) throws Exception {
+        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's TLS");
+        own = TestCertificate.create(directory.resolve("node-tls"), "EC");
+        orders = TestCertificate.create(directory.resolve("orders-tls"), "RSA", SUBJECT);
+        Path clientCa = directory.resolve("ca.pem");
         Files.copy(orders.certificate(), clientCa);
         node =
                 NodeProcess.start(
-                        folder.resolve("node"),
+                        directory.resolve("node"),
                         "tls.certificate=" + own.certificate(),
                         "tls.key=" + own.key(),
                         "amqps.client-ca=" + clientCa);
@@ -93,20 +93,20 @@ class TlsTest {
         }
     }
 
-    /// @param shown the client's certificate, null: none
-    private static SSLContext trusting(@Nullable TestCertificate shown) throws Exception {
+    /// @param clientCertificate the client's certificate, null: none
+    private static SSLContext trusting(@Nullable TestCertificate clientCertificate) throws Exception {
         TrustManagerFactory trust =
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(store(own.trustStore()));
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(shown == null ? null : keys(shown), trust.getTrustManagers(), null);
+        context.init(clientCertificate == null ? null : keys(clientCertificate), trust.getTrustManagers(), null);
         return context;
     }
 
-    private static KeyManager[] keys(TestCertificate shown) throws Exception {
+    private static KeyManager[] keys(TestCertificate clientCertificate) throws Exception {
         KeyManagerFactory keys =
                 KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(store(shown.keyStore()), TestCertificate.PASSWORD.toCharArray());
+        keys.init(store(clientCertificate.keyStore()), TestCertificate.PASSWORD.toCharArray());
         return keys.getKeyManagers();
     }
 
@@ -120,7 +120,7 @@ class TlsTest {
 
     private static ConnectionFactory factory() {
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setHandshakeTimeout((int) Amqp.SOON.toMillis());
+        factory.setHandshakeTimeout((int) AmqpTestContext.TIMEOUT.toMillis());
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpsPort());
         factory.setAutomaticRecoveryEnabled(false);
@@ -133,7 +133,7 @@ class TlsTest {
         byte[] body = new byte[300_000];
         new java.util.Random(1).nextBytes(body);
         channel.basicPublish("", queue, null, body);
-        assertThat(Amqp.take(channel, queue).getBody()).isEqualTo(body);
+        assertThat(AmqpTestContext.take(channel, queue).getBody()).isEqualTo(body);
     }
 
     @Test
@@ -149,7 +149,7 @@ class TlsTest {
     @Test
     void aClientThatVerifiesNothingTalksOverTls() throws Exception {
         ConnectionFactory factory = factory();
-        factory.useSslProtocol("TLS", new TrustsEverybody());
+        factory.useSslProtocol("TLS", new TrustAllManager());
         try (Connection connection = factory.newConnection()) {
             roundTrip(connection);
         }
@@ -168,7 +168,7 @@ class TlsTest {
     }
 
     @Test
-    void aCertificateIsAUserWithoutAPassword() throws Exception {
+    void certificateAuthenticatesAUserWithoutAPassword() throws Exception {
         ConnectionFactory factory = external(orders);
         try (Connection connection = factory.newConnection()) {
             roundTrip(connection);
@@ -193,21 +193,21 @@ class TlsTest {
     }
 
     @Test
-    void aCertificateThatNobodySignedForUsIsRefusedByTls() throws Exception {
+    void untrustedCertificateFailsTheTlsHandshake() throws Exception {
         ConnectionFactory factory = external(own);
         assertThatThrownBy(factory::newConnection)
                 .isNotInstanceOf(AuthenticationFailureException.class);
     }
 
-    private static ConnectionFactory external(@Nullable TestCertificate shown) throws Exception {
+    private static ConnectionFactory external(@Nullable TestCertificate clientCertificate) throws Exception {
         ConnectionFactory factory = factory();
-        factory.useSslProtocol(trusting(shown));
+        factory.useSslProtocol(trusting(clientCertificate));
         factory.setSaslConfig(DefaultSaslConfig.EXTERNAL);
         return factory;
     }
 
     /// As many clients are set up in test environments.
-    private static final class TrustsEverybody implements X509TrustManager {
+    private static final class TrustAllManager implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {}
 

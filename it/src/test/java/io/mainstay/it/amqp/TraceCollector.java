@@ -23,11 +23,11 @@ import java.util.stream.Collectors;
 final class TraceCollector implements AutoCloseable {
 
     private final HttpServer server;
-    private final List<Seen> spans = new CopyOnWriteArrayList<>();
+    private final List<ReceivedSpan> spans = new CopyOnWriteArrayList<>();
     private final List<Map<String, String>> resources = new CopyOnWriteArrayList<>();
 
     /// @param attributes of any type, as text
-    record Seen(
+    record ReceivedSpan(
             String trace,
             String parent,
             String name,
@@ -45,11 +45,11 @@ final class TraceCollector implements AutoCloseable {
     TraceCollector(int port) throws IOException {
         server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-        server.createContext("/v1/traces", this::take);
+        server.createContext("/v1/traces", this::onExport);
         server.start();
     }
 
-    private void take(HttpExchange exchange) throws IOException {
+    private void onExport(HttpExchange exchange) throws IOException {
         try (exchange) {
             ExportTraceServiceRequest request =
                     ExportTraceServiceRequest.parseFrom(exchange.getRequestBody());
@@ -64,7 +64,7 @@ final class TraceCollector implements AutoCloseable {
                                                                 .forEach(
                                                                         span ->
                                                                                 spans.add(
-                                                                                        seen(
+                                                                                        toReceivedSpan(
                                                                                                 span))));
                             });
             exchange.getResponseHeaders().add("Content-Type", "application/x-protobuf");
@@ -72,9 +72,9 @@ final class TraceCollector implements AutoCloseable {
         }
     }
 
-    private static Seen seen(Span span) {
+    private static ReceivedSpan toReceivedSpan(Span span) {
         HexFormat hex = HexFormat.of();
-        return new Seen(
+        return new ReceivedSpan(
                 hex.formatHex(span.getTraceId().toByteArray()),
                 hex.formatHex(span.getParentSpanId().toByteArray()),
                 span.getName(),
@@ -109,7 +109,7 @@ final class TraceCollector implements AutoCloseable {
     }
 
     /// Everything that came so far.
-    List<Seen> spans() {
+    List<ReceivedSpan> spans() {
         return List.copyOf(spans);
     }
 
@@ -118,21 +118,21 @@ final class TraceCollector implements AutoCloseable {
     }
 
     /// Waits for so many spans of one trace.
-    List<Seen> await(String trace, int count) {
+    List<ReceivedSpan> await(String trace, int count) {
         return Conditions.awaitValue(
                 count + " spans of trace " + trace + " among " + spans,
-                Amqp.SOON,
+                AmqpTestContext.TIMEOUT,
                 () -> {
-                    List<Seen> of = spans.stream().filter(s -> s.trace().equals(trace)).toList();
+                    List<ReceivedSpan> of = spans.stream().filter(s -> s.trace().equals(trace)).toList();
                     return of.size() >= count ? of : null;
                 });
     }
 
     /// Waits for the one span of a trace whose name begins so.
-    Seen one(String trace, String name) {
+    ReceivedSpan awaitSpan(String trace, String name) {
         return Conditions.awaitValue(
                 "a span " + name + " of trace " + trace,
-                Amqp.SOON,
+                AmqpTestContext.TIMEOUT,
                 () ->
                         spans.stream()
                                 .filter(s -> s.trace().equals(trace) && s.name().startsWith(name))

@@ -9,7 +9,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.GetResponse;
 
-import io.mainstay.it.amqp.TraceCollector.Seen;
+import io.mainstay.it.amqp.TraceCollector.ReceivedSpan;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.NodeProcess;
@@ -44,7 +44,7 @@ class TracesTest {
     private static final String PARENT = "00f067aa0ba902b7";
     private static final AtomicInteger NUMBERS = new AtomicInteger();
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     private static TraceCollector collector;
     private static NodeProcess node;
@@ -56,11 +56,11 @@ class TracesTest {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node's traces");
+        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's traces");
         collector = new TraceCollector(ReservedPorts.reserve());
         node =
                 NodeProcess.start(
-                        folder.resolve("node"),
+                        directory.resolve("node"),
                         "traces.otlp-endpoint=http://127.0.0.1:" + collector.port(),
                         "node.id=traced-node");
     }
@@ -75,7 +75,7 @@ class TracesTest {
 
     @BeforeEach
     void connect() throws Exception {
-        connection = Broker.of(node).factory().newConnection();
+        connection = BrokerFixture.of(node).factory().newConnection();
         channel = connection.createChannel();
         channel.confirmSelect();
     }
@@ -99,8 +99,8 @@ class TracesTest {
     }
 
     private void publish(String exchange, String key, Object traceparent) throws Exception {
-        channel.basicPublish(exchange, key, with(traceparent), Amqp.bytes("hello"));
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        channel.basicPublish(exchange, key, with(traceparent), AmqpTestContext.bytes("hello"));
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
     }
 
     private void declare(Map<String, Object> arguments) throws Exception {
@@ -113,14 +113,14 @@ class TracesTest {
         channel.exchangeDeclare("orders", "topic", true);
         channel.queueBind(queue, "orders", "paid.#");
         publish("orders", "paid.card", sampled());
-        Inbox inbox = Inbox.on(channel, queue);
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         Delivery delivery = inbox.next();
         assertThat(delivery.getProperties().getHeaders().get("traceparent")).hasToString(sampled());
-        Seen publish = collector.one(trace, "publish ");
+        ReceivedSpan publish = collector.awaitSpan(trace, "publish ");
         assertThat(collector.spans()).noneMatch(span -> span.name().startsWith("deliver "));
         channel.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
 
-        Seen deliver = collector.one(trace, "deliver ");
+        ReceivedSpan deliver = collector.awaitSpan(trace, "deliver ");
         assertThat(publish.name()).isEqualTo("publish orders:paid.card");
         assertThat(publish.parent()).isEqualTo(PARENT);
         assertThat(publish.kind()).isEqualTo(SpanKind.SPAN_KIND_CONSUMER);
@@ -159,19 +159,19 @@ class TracesTest {
     }
 
     @Test
-    void whatIsNotSampledHasNoSpan() throws Exception {
+    void unsampledMessageHasNoSpan() throws Exception {
         declare(Map.of());
         String other = trace.replace('4', '5');
         publish("", queue, "00-" + other + "-" + PARENT + "-00");
         publish("", queue, "00-" + other + "-nonsense-01");
-        Amqp.store(channel, queue, "without headers");
-        Amqp.drain(channel, queue);
+        AmqpTestContext.sendConfirmed(channel, queue, "without headers");
+        AmqpTestContext.drain(channel, queue);
         // Spans leave in the order in which they end.
         publish("", queue, sampled().getBytes(StandardCharsets.ISO_8859_1));
         channel.basicGet(queue, true);
 
-        List<Seen> seen = collector.await(trace, 2);
-        assertThat(seen).extracting(Seen::name).containsExactly("publish " + queue, "get " + queue);
+        List<ReceivedSpan> seen = collector.await(trace, 2);
+        assertThat(seen).extracting(ReceivedSpan::name).containsExactly("publish " + queue, "get " + queue);
         assertThat(seen.getLast().attribute("mainstay.outcome")).isEqualTo("auto_acked");
         assertThat(collector.spans())
                 .allMatch(span -> span.parent().equals(PARENT))
@@ -179,28 +179,28 @@ class TracesTest {
     }
 
     @Test
-    void whatIsRefusedOrReachesNobodyIsSaid() throws Exception {
+    void spansRecordRejectedAndUnroutableMessages() throws Exception {
         channel.basicPublish("", "nobody", with(sampled()), new byte[0]);
-        channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         Channel wrong = connection.createChannel();
         wrong.basicPublish("no-such-exchange", "key", with(sampled()), new byte[0]);
         declare(Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
-        Amqp.store(channel, queue, "first");
+        AmqpTestContext.sendConfirmed(channel, queue, "first");
         channel.basicPublish("", queue, with(sampled()), new byte[0]);
-        assertThat(channel.waitForConfirms(Amqp.SOON.toMillis())).isFalse();
+        assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isFalse();
 
-        assertThat(collector.one(trace, "publish nobody").attribute("mainstay.outcome"))
+        assertThat(collector.awaitSpan(trace, "publish nobody").attribute("mainstay.outcome"))
                 .isEqualTo("unroutable");
-        Seen refused = collector.one(trace, "publish no-such-exchange:key");
+        ReceivedSpan refused = collector.awaitSpan(trace, "publish no-such-exchange:key");
         assertThat(refused.error()).isTrue();
         assertThat(refused.attribute("error.type")).isEqualTo("NOT_FOUND");
-        Seen full = collector.one(trace, "publish " + queue);
+        ReceivedSpan full = collector.awaitSpan(trace, "publish " + queue);
         assertThat(full.error()).isTrue();
         assertThat(full.attribute("error.type")).isEqualTo("QUEUE_FULL");
     }
 
     @Test
-    void aDeadMessageIsFollowedToWhereItGoes() throws Exception {
+    void traceFollowsADeadLetter() throws Exception {
         Map<String, Object> arguments = new HashMap<>();
         arguments.put("x-dead-letter-exchange", "");
         arguments.put("x-dead-letter-routing-key", queue + "-dead");
@@ -208,21 +208,21 @@ class TracesTest {
         channel.queueDeclare(queue + "-dead", true, false, false, null);
         publish("", queue, sampled());
         channel.basicReject(get(queue), false);
-        Amqp.take(channel, queue + "-dead");
+        AmqpTestContext.take(channel, queue + "-dead");
 
-        Seen refused = collector.one(trace, "get " + queue);
+        ReceivedSpan refused = collector.awaitSpan(trace, "get " + queue);
         assertThat(refused.attribute("mainstay.outcome")).isEqualTo("rejected");
-        Seen dead = collector.one(trace, "dead-letter " + queue);
+        ReceivedSpan dead = collector.awaitSpan(trace, "dead-letter " + queue);
         assertThat(dead.parent()).isEqualTo(PARENT);
         assertThat(dead.attribute("mainstay.outcome")).isEqualTo("dead_lettered");
         assertThat(dead.attribute("mainstay.dead_letter.reason")).isEqualTo("rejected");
         assertThat(dead.attribute("mainstay.queues")).isEqualTo("1");
-        collector.one(trace, "get " + queue + "-dead");
+        collector.awaitSpan(trace, "get " + queue + "-dead");
     }
 
     private long get(String from) throws Exception {
         GetResponse got =
-                Conditions.awaitValue("a message", Amqp.SOON, () -> channel.basicGet(from, false));
+                Conditions.awaitValue("a message", AmqpTestContext.TIMEOUT, () -> channel.basicGet(from, false));
         return got.getEnvelope().getDeliveryTag();
     }
 
@@ -248,7 +248,7 @@ class TracesTest {
     @Test
     void aRequestHasASpan() throws Exception {
         String url = node.httpUrl() + "/api/v1/overview?secret=x";
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
                 HttpClient.newHttpClient()
                         .send(
                                 HttpRequest.newBuilder(URI.create(url))
@@ -256,7 +256,7 @@ class TracesTest {
                                         .build(),
                                 HttpResponse.BodyHandlers.ofString());
 
-        Seen span = collector.await(trace, 1).getFirst();
+        ReceivedSpan span = collector.await(trace, 1).getFirst();
         assertThat(span.parent()).isEqualTo(PARENT);
         assertThat(span.kind()).isEqualTo(SpanKind.SPAN_KIND_SERVER);
         assertThat(span.name()).isEqualTo("GET /api/v1/overview");
@@ -268,49 +268,49 @@ class TracesTest {
                                 "url.path", "/api/v1/overview",
                                 "url.scheme", "http",
                                 "http.response.status_code",
-                                        Integer.toString(answer.statusCode())));
+                                        Integer.toString(response.statusCode())));
     }
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void aCollectorThatIsGoneHarmsNothing() throws Exception {
+    void unreachableCollectorIsHarmless() throws Exception {
         declare(Map.of());
         int port = collector.port();
         collector.close();
         for (int burst = 0; burst < 3; burst++) {
             for (int i = 0; i < 5_000; i++) {
-                channel.basicPublish("", queue, with(sampled()), Amqp.bytes("x"));
+                channel.basicPublish("", queue, with(sampled()), AmqpTestContext.bytes("x"));
             }
-            channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+            channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         }
-        Inbox inbox = Inbox.on(channel, queue, true, Map.of());
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue, true, Map.of());
         inbox.nextTexts(15_000);
-        Conditions.await("the node to say it", Amqp.SOON, () -> log().contains("takes no traces"));
+        Conditions.await("the node to say it", AmqpTestContext.TIMEOUT, () -> log().contains("takes no traces"));
         Conditions.await(
                 "the lost ones to be counted",
-                Amqp.SOON,
+                AmqpTestContext.TIMEOUT,
                 () -> metric("mainstay_traces_lost_total") > 0);
 
         collector = new TraceCollector(port);
         Conditions.awaitValue(
                 "spans again",
-                Amqp.SOON,
+                AmqpTestContext.TIMEOUT,
                 () -> {
                     publish("", queue, sampled());
                     return collector.spans().isEmpty() ? null : collector;
                 });
         Conditions.await(
-                "the node to say it", Amqp.SOON, () -> log().contains("takes traces again"));
+                "the node to say it", AmqpTestContext.TIMEOUT, () -> log().contains("takes traces again"));
         assertThat(log()).containsOnlyOnce("takes no traces");
         assertThat(metric("mainstay_traces_sent_total")).isPositive();
     }
 
     private static String log() throws Exception {
-        return Files.readString(folder.resolve("node").resolve("node.log"));
+        return Files.readString(directory.resolve("node").resolve("node.log"));
     }
 
     private static double metric(String name) throws Exception {
-        return Broker.of(node)
+        return BrokerFixture.of(node)
                 .metrics()
                 .lines()
                 .filter(line -> line.startsWith(name + " "))

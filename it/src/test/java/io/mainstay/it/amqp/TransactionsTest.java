@@ -20,36 +20,36 @@ import java.util.stream.IntStream;
 class TransactionsTest {
 
     @Test
-    void publishedMessagesAppearWithTheCommit(Amqp amqp) throws Exception {
+    void publishedMessagesAppearWithTheCommit(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         Channel reader = amqp.channel();
         String queue = amqp.queue(channel);
         channel.txSelect();
-        Amqp.send(channel, queue, "a", "b");
+        AmqpTestContext.send(channel, queue, "a", "b");
         // The answer to this comes after all that this channel sent before.
         channel.queueDeclarePassive(queue);
-        assertThat(Amqp.ready(reader, queue)).isZero();
+        assertThat(AmqpTestContext.readyCount(reader, queue)).isZero();
         channel.txCommit();
-        assertThat(Amqp.drain(reader, queue)).containsExactly("a", "b");
+        assertThat(AmqpTestContext.drain(reader, queue)).containsExactly("a", "b");
     }
 
     @Test
-    void rolledBackMessagesNeverAppear(Amqp amqp) throws Exception {
+    void rolledBackMessagesNeverAppear(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         channel.txSelect();
-        Amqp.send(channel, queue, "gone");
+        AmqpTestContext.send(channel, queue, "gone");
         channel.txRollback();
-        Amqp.send(channel, queue, "kept");
+        AmqpTestContext.send(channel, queue, "kept");
         channel.txCommit();
-        assertThat(Amqp.drain(amqp.channel(), queue)).containsExactly("kept");
+        assertThat(AmqpTestContext.drain(amqp.channel(), queue)).containsExactly("kept");
     }
 
     @Test
-    void acknowledgementsCountWithTheCommit(Amqp amqp) throws Exception {
+    void acknowledgementsCountWithTheCommit(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b");
+        AmqpTestContext.send(channel, queue, "a", "b");
         channel.txSelect();
         GetResponse a = channel.basicGet(queue, false);
         channel.basicAck(a.getEnvelope().getDeliveryTag(), false);
@@ -58,31 +58,31 @@ class TransactionsTest {
         channel.basicAck(b.getEnvelope().getDeliveryTag(), false);
         channel.close();
         Channel next = amqp.channel();
-        Amqp.awaitReady(next, queue, 1);
-        assertThat(Amqp.drain(next, queue)).containsExactly("b");
+        AmqpTestContext.awaitReady(next, queue, 1);
+        assertThat(AmqpTestContext.drain(next, queue)).containsExactly("b");
     }
 
     @Test
-    void aRolledBackAcknowledgementMayBeGivenAgain(Amqp amqp) throws Exception {
+    void aRolledBackAcknowledgementMayBeGivenAgain(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a");
+        AmqpTestContext.send(channel, queue, "a");
         channel.txSelect();
         long tag = channel.basicGet(queue, false).getEnvelope().getDeliveryTag();
         channel.basicAck(tag, false);
         channel.txRollback();
         channel.basicNack(tag, false, true);
         channel.txCommit();
-        Amqp.awaitReady(channel, queue, 1);
+        AmqpTestContext.awaitReady(channel, queue, 1);
     }
 
     @Test
-    void aRecoveryLeavesAloneWhatTheTransactionAcknowledges(Amqp amqp) throws Exception {
+    void recoverSkipsMessagesAckedInTheTransaction(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Amqp.send(channel, queue, "a", "b", "c");
+        AmqpTestContext.send(channel, queue, "a", "b", "c");
         channel.txSelect();
-        Inbox inbox = Inbox.on(channel, queue);
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         inbox.next();
         long tag = inbox.next().getEnvelope().getDeliveryTag();
         inbox.next();
@@ -92,30 +92,30 @@ class TransactionsTest {
         channel.txCommit();
         channel.close();
         Channel next = amqp.channel();
-        Amqp.awaitReady(next, queue, 2);
-        assertThat(Amqp.drain(next, queue)).containsExactly("a", "c");
+        AmqpTestContext.awaitReady(next, queue, 2);
+        assertThat(AmqpTestContext.drain(next, queue)).containsExactly("a", "c");
     }
 
     @Test
-    void aConsumedMessageAndItsFollowUpAreOneStep(Amqp amqp) throws Exception {
+    void ackAndPublishCommitAtomically(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String from = amqp.queue(channel);
         String to = amqp.queue(channel);
-        Amqp.send(channel, from, "a");
+        AmqpTestContext.send(channel, from, "a");
         channel.txSelect();
         long tag = channel.basicGet(from, false).getEnvelope().getDeliveryTag();
-        Amqp.send(channel, to, "b");
+        AmqpTestContext.send(channel, to, "b");
         channel.basicAck(tag, false);
         channel.txCommit();
         channel.close();
         Channel next = amqp.channel();
-        assertThat(Amqp.drain(next, from)).isEmpty();
-        assertThat(Amqp.drain(next, to)).containsExactly("b");
+        assertThat(AmqpTestContext.drain(next, from)).isEmpty();
+        assertThat(AmqpTestContext.drain(next, to)).containsExactly("b");
     }
 
     /// Far more than one entry of the log takes: 6 MiB, among it a body that alone is too large for one.
     @Test
-    void aTransactionOfManyMegabytesIsOneStep(Amqp amqp) throws Exception {
+    void multiMegabyteTransactionIsAtomic(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         Channel reader = amqp.channel();
         String from = amqp.queue(channel);
@@ -126,8 +126,8 @@ class TransactionsTest {
         channel.queueBind(to, exchange, "");
         channel.queueBind(copy, exchange, "");
         List<String> tickets = IntStream.range(0, 100).mapToObj(i -> "ticket" + i).toList();
-        Amqp.send(channel, from, tickets.toArray(String[]::new));
-        Amqp.awaitReady(reader, from, tickets.size());
+        AmqpTestContext.send(channel, from, tickets.toArray(String[]::new));
+        AmqpTestContext.awaitReady(reader, from, tickets.size());
 
         channel.txSelect();
         List<byte[]> sent = new ArrayList<>();
@@ -139,13 +139,13 @@ class TransactionsTest {
             GetResponse ticket = channel.basicGet(from, false);
             channel.basicAck(ticket.getEnvelope().getDeliveryTag(), false);
         }
-        assertThat(Amqp.ready(reader, to)).isZero();
+        assertThat(AmqpTestContext.readyCount(reader, to)).isZero();
         // What others send meanwhile comes first.
-        Channel other = amqp.confirming();
-        Amqp.send(other, to, "other");
-        other.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        Channel other = amqp.confirmChannel();
+        AmqpTestContext.send(other, to, "other");
+        other.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         channel.txCommit();
-        assertThat(Amqp.takeText(reader, to)).isEqualTo("other");
+        assertThat(AmqpTestContext.takeText(reader, to)).isEqualTo("other");
         for (String queue : List.of(to, copy)) {
             for (byte[] body : sent) {
                 GetResponse got = reader.basicGet(queue, true);
@@ -156,22 +156,22 @@ class TransactionsTest {
             assertThat(reader.basicGet(queue, true)).isNull();
         }
         channel.close();
-        Amqp.awaitReady(reader, from, 40);
-        assertThat(Amqp.drain(reader, from)).isEqualTo(tickets.subList(60, 100));
+        AmqpTestContext.awaitReady(reader, from, 40);
+        assertThat(AmqpTestContext.drain(reader, from)).isEqualTo(tickets.subList(60, 100));
     }
 
     @Test
-    void acknowledgementsOfATransactionMayBeManyMoreThanAnEntryTakes(Amqp amqp) throws Exception {
+    void transactionMayHaveMoreAcksThanFitInOneLogEntry(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
-        Channel publisher = amqp.confirming();
+        Channel publisher = amqp.confirmChannel();
         int messages = 20_000;
         for (int i = 0; i < messages; i++) {
             publisher.basicPublish("", queue, null, new byte[] {1});
         }
-        publisher.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         channel.txSelect();
-        Inbox inbox = Inbox.on(channel, queue);
+        RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         // Every second one: so they are no ranges.
         for (int i = 0; i < messages; i++) {
             long tag = inbox.next().getEnvelope().getDeliveryTag();
@@ -183,7 +183,7 @@ class TransactionsTest {
         channel.txCommit();
         channel.close();
         Channel reader = amqp.channel();
-        Amqp.awaitReady(reader, queue, messages / 2 + 1);
+        AmqpTestContext.awaitReady(reader, queue, messages / 2 + 1);
     }
 
     private static byte[] body(int seed, int bytes) {
@@ -193,39 +193,39 @@ class TransactionsTest {
     }
 
     @Test
-    void aFullQueueFailsTheCommit(Amqp amqp) throws Exception {
+    void aFullQueueFailsTheCommit(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String full =
                 amqp.queue(channel, Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
         String other = amqp.queue(channel);
         channel.txSelect();
-        Amqp.send(channel, full, "a", "b");
-        Amqp.send(channel, other, "c");
-        ClosedBy.verify(ClosedBy.channel(406, "partial tx completion"), channel, channel::txCommit);
+        AmqpTestContext.send(channel, full, "a", "b");
+        AmqpTestContext.send(channel, other, "c");
+        ExpectedClose.verify(ExpectedClose.channel(406, "partial tx completion"), channel, channel::txCommit);
         Channel reader = amqp.channel();
-        assertThat(Amqp.drain(reader, full)).containsExactly("a");
-        assertThat(Amqp.drain(reader, other)).containsExactly("c");
+        assertThat(AmqpTestContext.drain(reader, full)).containsExactly("a");
+        assertThat(AmqpTestContext.drain(reader, other)).containsExactly("c");
     }
 
     @Test
-    void mandatoryMessagesAreReturnedAtTheCommit(Amqp amqp) throws Exception {
+    void mandatoryMessagesAreReturnedAtTheCommit(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         List<String> returned = new CopyOnWriteArrayList<>();
-        channel.addReturnListener(message -> returned.add(Amqp.text(message.getBody())));
+        channel.addReturnListener(message -> returned.add(AmqpTestContext.text(message.getBody())));
         channel.txSelect();
-        channel.basicPublish("", "it-no-such-queue", true, null, Amqp.bytes("m"));
+        channel.basicPublish("", "it-no-such-queue", true, null, AmqpTestContext.bytes("m"));
         channel.txCommit();
         // The return comes before the answer to the commit.
         assertThat(returned).containsExactly("m");
     }
 
     @Test
-    void aCommitWithoutSelectIsRefused(Amqp amqp) throws Exception {
+    void aCommitWithoutSelectIsRejected(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "channel is not transactional"), channel, channel::txCommit);
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "channel is not transactional"), channel, channel::txCommit);
         Channel other = amqp.channel();
-        ClosedBy.verify(
-                ClosedBy.channel(406, "channel is not transactional"), other, other::txRollback);
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "channel is not transactional"), other, other::txRollback);
     }
 }

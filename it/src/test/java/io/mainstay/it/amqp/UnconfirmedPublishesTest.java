@@ -18,7 +18,7 @@ class UnconfirmedPublishesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void getOnAnotherChannelFindsWhatWasJustSent(boolean durable, Amqp amqp) throws Exception {
+    void getOnAnotherChannelSeesAnUnconfirmedMessage(boolean durable, AmqpTestContext amqp) throws Exception {
         Connection connection = amqp.connect();
         Channel sender = connection.createChannel();
         Channel getter = connection.createChannel();
@@ -26,55 +26,55 @@ class UnconfirmedPublishesTest {
         sender.queueDeclare(queue, durable, false, false, null);
         int missed = 0;
         for (int i = 0; i < TRIES; i++) {
-            Amqp.send(sender, queue, "m" + i);
+            AmqpTestContext.send(sender, queue, "m" + i);
             GetResponse got = getter.basicGet(queue, true);
             if (got == null) {
                 missed++;
-                Amqp.take(getter, queue);
+                AmqpTestContext.take(getter, queue);
             } else {
-                assertThat(Amqp.text(got)).isEqualTo("m" + i);
+                assertThat(AmqpTestContext.text(got)).isEqualTo("m" + i);
             }
         }
         assertThat(missed).isZero();
     }
 
     @Test
-    void purgeTakesWhatWasJustSent(Amqp amqp) throws Exception {
+    void purgeRemovesUnconfirmedMessages(AmqpTestContext amqp) throws Exception {
         Connection connection = amqp.connect();
         Channel sender = connection.createChannel();
         Channel other = connection.createChannel();
         String queue = amqp.queue(sender);
         for (int i = 0; i < TRIES; i++) {
-            Amqp.send(sender, queue, "a", "b");
+            AmqpTestContext.send(sender, queue, "a", "b");
             assertThat(other.queuePurge(queue).getMessageCount()).isEqualTo(2);
         }
         assertThat(other.basicGet(queue, true)).isNull();
     }
 
     @Test
-    void countsHaveWhatWasJustSent(Amqp amqp) throws Exception {
+    void countsIncludeUnconfirmedMessages(AmqpTestContext amqp) throws Exception {
         Connection connection = amqp.connect();
         Channel sender = connection.createChannel();
         Channel other = connection.createChannel();
         String queue = amqp.queue(sender);
         for (int i = 1; i <= TRIES; i++) {
-            Amqp.send(sender, queue, "m");
-            assertThat(Amqp.ready(other, queue)).isEqualTo(i);
+            AmqpTestContext.send(sender, queue, "m");
+            assertThat(AmqpTestContext.readyCount(other, queue)).isEqualTo(i);
         }
-        Amqp.send(sender, queue, "last");
+        AmqpTestContext.send(sender, queue, "last");
         assertThat(other.queueDelete(queue).getMessageCount()).isEqualTo(TRIES + 1);
     }
 
     @Test
-    void aQueueThatWasJustSentToIsNotEmpty(Amqp amqp) throws Exception {
+    void aQueueThatWasJustSentToIsNotEmpty(AmqpTestContext amqp) throws Exception {
         Connection connection = amqp.connect();
         Channel sender = connection.createChannel();
         String queue = amqp.queue(sender);
         for (int i = 0; i < 20; i++) {
-            Amqp.send(sender, queue, "m");
+            AmqpTestContext.send(sender, queue, "m");
             Channel other = connection.createChannel();
-            ClosedBy.verify(
-                    ClosedBy.channel(406, "queue '%s' in vhost '/' not empty".formatted(queue)),
+            ExpectedClose.verify(
+                    ExpectedClose.channel(406, "queue '%s' in vhost '/' not empty".formatted(queue)),
                     other,
                     () -> other.queueDelete(queue, false, true));
             assertThat(sender.queuePurge(queue).getMessageCount()).isEqualTo(1);

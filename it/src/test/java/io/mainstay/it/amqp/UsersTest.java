@@ -37,9 +37,9 @@ class UsersTest {
     private static NodeProcess node;
 
     @BeforeAll
-    static void start(@TempDir Path folder) {
-        assumeTrue(System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node's users");
-        node = NodeProcess.start(folder.resolve("node"));
+    static void start(@TempDir Path directory) {
+        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's users");
+        node = NodeProcess.start(directory.resolve("node"));
     }
 
     @AfterAll
@@ -66,7 +66,7 @@ class UsersTest {
     private static void call(String method, String path, String json) throws Exception {
         String guest =
                 Base64.getEncoder().encodeToString("guest:guest".getBytes(StandardCharsets.UTF_8));
-        TestHttp.Response answer =
+        TestHttp.Response response =
                 TestHttp.call(
                         method,
                         "http://127.0.0.1:" + node.managementPort() + path,
@@ -74,7 +74,7 @@ class UsersTest {
                         "application/json",
                         "Authorization",
                         "Basic " + guest);
-        assertThat(answer.status()).as(method + " " + path + answer.body()).isIn(201, 204, 404);
+        assertThat(response.status()).as(method + " " + path + response.body()).isIn(201, 204, 404);
     }
 
     private static Connection connect(String password, String vhost)
@@ -84,7 +84,7 @@ class UsersTest {
 
     private static ConnectionFactory factory(String password, String vhost) {
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setHandshakeTimeout((int) Amqp.SOON.toMillis());
+        factory.setHandshakeTimeout((int) AmqpTestContext.TIMEOUT.toMillis());
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort());
         factory.setAutomaticRecoveryEnabled(false);
@@ -94,14 +94,14 @@ class UsersTest {
         return factory;
     }
 
-    private static void awaitClosed(Connection connection, int code, String sentence) {
-        Conditions.await("the connection to be closed", Amqp.SOON, () -> !connection.isOpen());
+    private static void awaitClosed(Connection connection, int code, String message) {
+        Conditions.await("the connection to be closed", AmqpTestContext.TIMEOUT, () -> !connection.isOpen());
         ShutdownSignalException reason = connection.getCloseReason();
-        assertThat(reason.getMessage()).contains("reply-code=" + code).contains(sentence);
+        assertThat(reason.getMessage()).contains("reply-code=" + code).contains(message);
     }
 
     @Test
-    void aUserWhoIsRemovedIsDisconnected() throws Exception {
+    void removedUserIsDisconnected() throws Exception {
         Connection connection = connect("secret", "/");
         call("DELETE", "/api/users/ann", "");
         awaitClosed(connection, 320, "CONNECTION_FORCED - user 'ann' is deleted");
@@ -110,7 +110,7 @@ class UsersTest {
     }
 
     @Test
-    void whoeverIsInAVirtualHostThatIsDeletedIsDisconnected() throws Exception {
+    void deletingAVirtualHostDisconnectsItsClients() throws Exception {
         Connection inside = connect("secret", "shop");
         try (Connection elsewhere = connect("secret", "/")) {
             call("DELETE", "/api/vhosts/shop", "");
@@ -120,8 +120,8 @@ class UsersTest {
     }
 
     @Test
-    void aNewPasswordCountsFromTheNextLoginOn() throws Exception {
-        UpdatedSecret secret = new UpdatedSecret("ann", "secret");
+    void newPasswordAppliesFromTheNextLogin() throws Exception {
+        ManualCredentialsRefresher secret = new ManualCredentialsRefresher("ann", "secret");
         ConnectionFactory factory = factory("secret", "/");
         factory.setCredentialsProvider(secret);
         factory.setCredentialsRefreshService(secret);
@@ -142,7 +142,7 @@ class UsersTest {
 
     /// The place of a client whose connection broke is free for its next one.
     @Test
-    void aClientWithOneConnectionComesBackAtOnce() throws Exception {
+    void clientLimitedToOneConnectionReconnectsAtOnce() throws Exception {
         call("PUT", "/api/user-limits/ann/max-connections", "{\"value\":1}");
         ConnectionFactory factory = factory("secret", "/");
         AtomicReference<Socket> socket = new AtomicReference<>();
@@ -154,7 +154,7 @@ class UsersTest {
     }
 
     @Test
-    void limitsOfVirtualHostAndUserHoldAtOnce() throws Exception {
+    void virtualHostAndUserLimitsApplyAtOnce() throws Exception {
         call("PUT", "/api/vhost-limits/shop/max-connections", "{\"value\":1}");
         call("PUT", "/api/vhost-limits/shop/max-queues", "{\"value\":1}");
         call("PUT", "/api/user-limits/ann/max-connections", "{\"value\":2}");
@@ -170,8 +170,8 @@ class UsersTest {
                             "connection refused for user 'ann': user connection limit (2) is reached");
             Channel channel = inShop.createChannel();
             channel.queueDeclare("one", true, false, false, null);
-            ClosedBy.verify(
-                    ClosedBy.channel(
+            ExpectedClose.verify(
+                    ExpectedClose.channel(
                             406,
                             "cannot declare queue 'two': queue limit in vhost 'shop' (1) is reached"),
                     channel,
@@ -190,8 +190,8 @@ class UsersTest {
         try (Connection connection = connect("secret", "/")) {
             Channel honest = connection.createChannel();
             String queue = honest.queueDeclare().getQueue();
-            ClosedBy.verify(
-                    ClosedBy.channel(
+            ExpectedClose.verify(
+                    ExpectedClose.channel(
                             406, "user_id property set to 'bob' but authenticated user was 'ann'"),
                     honest,
                     () -> {
@@ -201,7 +201,7 @@ class UsersTest {
             user("impersonator");
             Channel impersonator = connection.createChannel();
             impersonator.basicPublish("", queue, bob, new byte[0]);
-            assertThat(Amqp.take(impersonator, queue).getProps().getUserId()).isEqualTo("bob");
+            assertThat(AmqpTestContext.take(impersonator, queue).getProps().getUserId()).isEqualTo("bob");
         }
     }
 }

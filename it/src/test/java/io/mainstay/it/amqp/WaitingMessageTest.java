@@ -33,26 +33,26 @@ class WaitingMessageTest {
     private static final int SEGMENT_MIB = 16;
 
     /// Through the queues before the kill, and again after it.
-    private static final int PASSING_MIB = Boolean.getBoolean("mainstay.long") ? 2_048 : 96;
+    private static final int TRAFFIC_MIB = Boolean.getBoolean("mainstay.long") ? 2_048 : 96;
 
     /// What the journal may have beside its spare files: four segments that bodies hold, one at each end of them, and what a move has under way.
-    private static final int MOST_MIB = 7 * SEGMENT_MIB;
+    private static final int MAX_MIB = 7 * SEGMENT_MIB;
 
-    private static final int PASSING_BYTES = 64 << 10;
+    private static final int TRAFFIC_MESSAGE_BYTES = 64 << 10;
     private static final int WINDOW = 128;
     private static final int BEFORE_KILL = 1_000;
 
     /// So many that some are in the same raft group.
-    private static final int PASSED = 16;
+    private static final int BUSY_QUEUES = 16;
 
     private static final String WAITING = "waiting";
     private static final int[] SIZES = {0, 1, 1_000, 100_000, 3 * MIB};
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void theDiskDoesNotFillUpAndTheyAreDeliveredAsTheyCame() throws Exception {
-        assumeTrue(System.getProperty(Broker.ADDRESS, "").isEmpty(), "only our own node's disk");
+    void diskDoesNotFillUpAndIdleMessagesAreDeliveredUnchanged() throws Exception {
+        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's disk");
         List<byte[]> waiting = new ArrayList<>();
         for (int bytes : SIZES) {
             byte[] body = new byte[bytes];
@@ -60,8 +60,8 @@ class WaitingMessageTest {
             waiting.add(body);
         }
         try (NodeProcess node =
-                NodeProcess.start(folder, "journal.segment-bytes=" + SEGMENT_MIB + "MiB")) {
-            Broker broker = Broker.of(node);
+                NodeProcess.start(directory, "journal.segment-bytes=" + SEGMENT_MIB + "MiB")) {
+            BrokerFixture broker = BrokerFixture.of(node);
             try (Connection connection = broker.factory().newConnection()) {
                 Channel channel = connection.createChannel();
                 channel.confirmSelect();
@@ -70,48 +70,48 @@ class WaitingMessageTest {
                     channel.basicPublish(
                             "", WAITING, MessageProperties.MINIMAL_PERSISTENT_BASIC, body);
                 }
-                channel.waitForConfirmsOrDie(Amqp.SOON.toMillis());
-                passBy(connection, new AtomicLong());
+                channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
+                sendTraffic(connection, new AtomicLong());
             }
             awaitSmallJournal();
             AtomicLong published = new AtomicLong();
-            Thread killed = Thread.ofPlatform().start(() -> passByUntilKilled(broker, published));
+            Thread killed = Thread.ofPlatform().start(() -> sendTrafficUntilKilled(broker, published));
             Conditions.await(
-                    "some to have passed", Amqp.SOON, () -> published.get() >= BEFORE_KILL);
+                    "some to have passed", AmqpTestContext.TIMEOUT, () -> published.get() >= BEFORE_KILL);
             node.kill();
             killed.join();
             node.restart();
             try (Connection connection = broker.factory().newConnection()) {
-                passBy(connection, new AtomicLong());
+                sendTraffic(connection, new AtomicLong());
                 awaitSmallJournal();
                 System.out.printf(
                         "WaitingMessageTest: %d MiB passed, the journal has %d MiB%n",
-                        2 * PASSING_MIB + published.get() * PASSING_BYTES / MIB,
+                        2 * TRAFFIC_MIB + published.get() * TRAFFIC_MESSAGE_BYTES / MIB,
                         journalBytes() / MIB);
                 Channel channel = connection.createChannel();
                 for (byte[] body : waiting) {
-                    GetResponse got = Amqp.take(channel, WAITING);
+                    GetResponse got = AmqpTestContext.take(channel, WAITING);
                     assertThat(got.getBody()).isEqualTo(body);
                 }
-                assertThat(Amqp.ready(channel, WAITING)).isZero();
+                assertThat(AmqpTestContext.readyCount(channel, WAITING)).isZero();
             }
         }
     }
 
-    private static void passByUntilKilled(Broker broker, AtomicLong published) {
+    private static void sendTrafficUntilKilled(BrokerFixture broker, AtomicLong published) {
         try (Connection connection = broker.factory().newConnection()) {
             while (true) {
-                passBy(connection, published);
+                sendTraffic(connection, published);
             }
         } catch (Exception killedWithTheNode) {
             // As planned.
         }
     }
 
-    private static void passBy(Connection connection, AtomicLong published) throws Exception {
+    private static void sendTraffic(Connection connection, AtomicLong published) throws Exception {
         Channel consumer = connection.createChannel();
         AtomicLong passed = new AtomicLong();
-        for (int i = 0; i < PASSED; i++) {
+        for (int i = 0; i < BUSY_QUEUES; i++) {
             String queue = "passed-" + i;
             consumer.queueDeclare(queue, true, false, false, null);
             consumer.basicConsume(
@@ -127,19 +127,19 @@ class WaitingMessageTest {
         }
         Channel publisher = connection.createChannel();
         publisher.confirmSelect();
-        byte[] body = new byte[PASSING_BYTES];
-        long messages = (long) PASSING_MIB * MIB / PASSING_BYTES;
+        byte[] body = new byte[TRAFFIC_MESSAGE_BYTES];
+        long messages = (long) TRAFFIC_MIB * MIB / TRAFFIC_MESSAGE_BYTES;
         for (long i = 0; i < messages; i++) {
             publisher.basicPublish(
-                    "", "passed-" + i % PASSED, MessageProperties.MINIMAL_PERSISTENT_BASIC, body);
+                    "", "passed-" + i % BUSY_QUEUES, MessageProperties.MINIMAL_PERSISTENT_BASIC, body);
             published.incrementAndGet();
             if (i % WINDOW == WINDOW - 1) {
-                publisher.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+                publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
             }
         }
-        publisher.waitForConfirmsOrDie(Amqp.SOON.toMillis());
+        publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         Conditions.await(
-                "all to have passed", Amqp.SOON, () -> passed.get() >= messages * PASSING_BYTES);
+                "all to have passed", AmqpTestContext.TIMEOUT, () -> passed.get() >= messages * TRAFFIC_MESSAGE_BYTES);
         publisher.close();
         consumer.close();
     }
@@ -147,15 +147,15 @@ class WaitingMessageTest {
     /// Old segments go a moment after the last message passed.
     private void awaitSmallJournal() {
         Conditions.await(
-                "a journal of at most " + MOST_MIB + " MiB, it has " + journalBytes() / MIB,
-                Amqp.SOON,
-                () -> journalBytes() <= (long) MOST_MIB * MIB);
+                "a journal of at most " + MAX_MIB + " MiB, it has " + journalBytes() / MIB,
+                AmqpTestContext.TIMEOUT,
+                () -> journalBytes() <= (long) MAX_MIB * MIB);
     }
 
     private long journalBytes() {
         // Of a file that goes meanwhile the length is 0.
         File[] files =
-                folder.resolve("data")
+                directory.resolve("data")
                         .resolve("journal")
                         .toFile()
                         .listFiles((in, name) -> !name.startsWith("spare-"));

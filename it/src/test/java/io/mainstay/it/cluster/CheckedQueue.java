@@ -25,57 +25,57 @@ import java.util.concurrent.atomic.AtomicLong;
 /// comes, in order, and marked if it comes again. They can go to other nodes, as applications that are started anew.
 final class CheckedQueue implements AutoCloseable {
 
-    private static final int MOST_UNCONFIRMED = 500;
+    private static final int MAX_UNCONFIRMED = 500;
     private static final int PREFETCH = 100;
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     final String name;
 
     /// What must not happen, in words.
-    final List<String> noticed = new CopyOnWriteArrayList<>();
+    final List<String> violations = new CopyOnWriteArrayList<>();
 
     final AtomicLong confirmed = new AtomicLong();
-    final AtomicLong again = new AtomicLong();
+    final AtomicLong redeliveries = new AtomicLong();
 
     /// When the last confirm came, and the longest time without one since somebody asked.
     private volatile long confirmNanos = System.nanoTime();
 
     private volatile long longestNanos;
 
-    private int publishAt;
-    private int consumeAt;
+    private int publishPort;
+    private int consumePort;
     private Connection publishing;
     private Connection consuming;
 
     /// Held while the publisher goes on elsewhere.
-    private final Object publisherMoves = new Object();
+    private final Object publisherLock = new Object();
 
     private Channel channel;
 
     /// Whose deliveries count.
     private @Nullable Channel consumer;
 
-    private final Semaphore room = new Semaphore(MOST_UNCONFIRMED);
-    private final ConcurrentSkipListMap<Long, Long> open = new ConcurrentSkipListMap<>();
+    private final Semaphore permits = new Semaphore(MAX_UNCONFIRMED);
+    private final ConcurrentSkipListMap<Long, Long> unconfirmed = new ConcurrentSkipListMap<>();
     private final Thread publisher;
-    private volatile boolean over;
+    private volatile boolean stopped;
     private volatile long sent;
 
     /// The highest number that came.
-    private volatile long last = -1;
+    private volatile long highestReceived = -1;
 
     /// @param perSecond messages
-    CheckedQueue(String name, int publishAt, int consumeAt, int perSecond) throws Exception {
+    CheckedQueue(String name, int publishPort, int consumePort, int perSecond) throws Exception {
         this.name = name;
-        this.publishAt = publishAt;
-        this.consumeAt = consumeAt;
-        this.publishing = connect(publishAt);
-        this.consuming = connect(consumeAt);
+        this.publishPort = publishPort;
+        this.consumePort = consumePort;
+        this.publishing = connect(publishPort);
+        this.consuming = connect(consumePort);
         try (Channel declaring = publishing.createChannel()) {
             declaring.queueDeclare(name, true, false, false, null);
         }
         consume(consuming);
-        this.channel = confirming(publishing);
+        this.channel = openConfirmChannel(publishing);
         this.publisher = Thread.ofPlatform().start(() -> publish(perSecond));
     }
 
@@ -84,14 +84,14 @@ final class CheckedQueue implements AutoCloseable {
         factory.setHost("127.0.0.1");
         factory.setPort(port);
         // A node that has just started may wait for the processor.
-        factory.setHandshakeTimeout((int) LONG.toMillis());
+        factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
         // Nothing is to be recovered.
         factory.setAutomaticRecoveryEnabled(false);
         Connection connection = factory.newConnection();
         connection.addShutdownListener(
-                why -> {
-                    if (!over && !why.isInitiatedByApplication()) {
-                        noticed.add("a connection has ended: " + why.getMessage());
+                reason -> {
+                    if (!stopped && !reason.isInitiatedByApplication()) {
+                        violations.add("a connection has ended: " + reason.getMessage());
                     }
                 });
         return connection;
@@ -99,9 +99,9 @@ final class CheckedQueue implements AutoCloseable {
 
     // --- publishing ------------------------------------------------------------------------------
 
-    private Channel confirming(Connection connection) throws IOException {
+    private Channel openConfirmChannel(Connection connection) throws IOException {
         Channel fresh = connection.createChannel();
-        fresh.addConfirmListener(this::confirmed, this::refused);
+        fresh.addConfirmListener(this::onConfirm, this::onNack);
         fresh.confirmSelect();
         return fresh;
     }
@@ -109,23 +109,23 @@ final class CheckedQueue implements AutoCloseable {
     /// Nobody of this queue is at the node any more.
     ///
     /// @param elsewhere the port of another one
-    void leave(int node, int elsewhere) throws Exception {
-        if (publishAt == node) {
-            synchronized (publisherMoves) {
+    void moveAwayFrom(int node, int elsewhere) throws Exception {
+        if (publishPort == node) {
+            synchronized (publisherLock) {
                 Conditions.await(
-                        "confirms of " + name, LONG, () -> open.isEmpty() || !noticed.isEmpty());
+                        "confirms of " + name, TIMEOUT, () -> unconfirmed.isEmpty() || !violations.isEmpty());
                 publishing.close();
                 publishing = connect(elsewhere);
-                channel = confirming(publishing);
-                publishAt = elsewhere;
+                channel = openConfirmChannel(publishing);
+                publishPort = elsewhere;
             }
         }
-        if (consumeAt == node) {
-            consumer(null);
+        if (consumePort == node) {
+            setConsumerChannel(null);
             consuming.close();
             consuming = connect(elsewhere);
             consume(consuming);
-            consumeAt = elsewhere;
+            consumePort = elsewhere;
         }
     }
 
@@ -133,15 +133,15 @@ final class CheckedQueue implements AutoCloseable {
         try {
             long begin = System.nanoTime();
             long before = 0;
-            while (!over) {
+            while (!stopped) {
                 long due = (System.nanoTime() - begin) * perSecond / 1_000_000_000;
                 // What a pause has held up is not made up for at once.
-                long now = Math.min(due - before, MOST_UNCONFIRMED);
+                long now = Math.min(due - before, MAX_UNCONFIRMED);
                 before = due;
-                for (; now > 0 && !over; now--) {
-                    room.acquire();
-                    synchronized (publisherMoves) {
-                        open.put(channel.getNextPublishSeqNo(), sent);
+                for (; now > 0 && !stopped; now--) {
+                    permits.acquire();
+                    synchronized (publisherLock) {
+                        unconfirmed.put(channel.getNextPublishSeqNo(), sent);
                         channel.basicPublish("", name, persistent(), body(sent));
                         sent++;
                     }
@@ -149,8 +149,8 @@ final class CheckedQueue implements AutoCloseable {
                 Thread.sleep(5);
             }
         } catch (IOException | InterruptedException | RuntimeException failed) {
-            if (!over) {
-                noticed.add("publishing failed: " + failed);
+            if (!stopped) {
+                violations.add("publishing failed: " + failed);
             }
         }
     }
@@ -163,19 +163,19 @@ final class CheckedQueue implements AutoCloseable {
         return ByteBuffer.allocate(64).putLong(number).array();
     }
 
-    private void confirmed(long tag, boolean multiple) {
+    private void onConfirm(long tag, boolean multiple) {
         long now = System.nanoTime();
         longestNanos = Math.max(longestNanos, now - confirmNanos);
         confirmNanos = now;
-        var answered = multiple ? open.headMap(tag, true) : open.subMap(tag, true, tag, true);
+        var answered = multiple ? unconfirmed.headMap(tag, true) : unconfirmed.subMap(tag, true, tag, true);
         int count = answered.size();
         answered.clear();
         confirmed.addAndGet(count);
-        room.release(count);
+        permits.release(count);
     }
 
-    private void refused(long tag, boolean multiple) {
-        noticed.add("message %d is refused".formatted(open.get(tag)));
+    private void onNack(long tag, boolean multiple) {
+        violations.add("message %d is refused".formatted(unconfirmed.get(tag)));
     }
 
     /// The longest time without a confirm since the last call.
@@ -190,7 +190,7 @@ final class CheckedQueue implements AutoCloseable {
     private void consume(Connection connection) throws IOException {
         Channel its = connection.createChannel();
         its.basicQos(PREFETCH);
-        consumer(its);
+        setConsumerChannel(its);
         its.basicConsume(
                 name,
                 false,
@@ -199,52 +199,52 @@ final class CheckedQueue implements AutoCloseable {
                     public void handleDelivery(
                             String tag, Envelope envelope, BasicProperties properties, byte[] body)
                             throws IOException {
-                        if (came(its, ByteBuffer.wrap(body).getLong(), envelope.isRedeliver())) {
+                        if (onDelivery(its, ByteBuffer.wrap(body).getLong(), envelope.isRedeliver())) {
                             its.basicAck(envelope.getDeliveryTag(), false);
                         }
                     }
 
                     @Override
                     public void handleCancel(String tag) {
-                        noticed.add("the consumer was cancelled");
+                        violations.add("the consumer was cancelled");
                     }
                 });
     }
 
     /// @return whether it is to be acknowledged: what a consumer has that left comes again elsewhere
-    private synchronized boolean came(Channel at, long number, boolean marked) {
+    private synchronized boolean onDelivery(Channel at, long number, boolean redelivered) {
         if (at != consumer) {
             return false;
         }
-        if (number <= last) {
-            again.incrementAndGet();
-            if (!marked) {
-                noticed.add("message %d comes again and is not marked".formatted(number));
+        if (number <= highestReceived) {
+            redeliveries.incrementAndGet();
+            if (!redelivered) {
+                violations.add("message %d comes again and is not marked".formatted(number));
             }
         } else {
-            if (number != last + 1) {
-                noticed.add("message %d comes after %d".formatted(number, last));
+            if (number != highestReceived + 1) {
+                violations.add("message %d comes after %d".formatted(number, highestReceived));
             }
-            last = number;
+            highestReceived = number;
         }
         return true;
     }
 
-    private synchronized void consumer(@Nullable Channel its) {
+    private synchronized void setConsumerChannel(@Nullable Channel its) {
         consumer = its;
     }
 
     /// Publishes no more, and waits until everything is confirmed and has come.
-    void end() throws Exception {
-        over = true;
+    void stopAndDrain() throws Exception {
+        stopped = true;
         publisher.join();
-        Conditions.await("confirms of " + name, LONG, () -> open.isEmpty() || !noticed.isEmpty());
-        Conditions.await("messages of " + name, LONG, () -> last == sent - 1 || !noticed.isEmpty());
+        Conditions.await("confirms of " + name, TIMEOUT, () -> unconfirmed.isEmpty() || !violations.isEmpty());
+        Conditions.await("messages of " + name, TIMEOUT, () -> highestReceived == sent - 1 || !violations.isEmpty());
     }
 
     @Override
     public void close() throws IOException {
-        over = true;
+        stopped = true;
         publishing.abort(1_000);
         consuming.abort(1_000);
     }

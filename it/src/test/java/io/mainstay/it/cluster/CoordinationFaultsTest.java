@@ -33,14 +33,14 @@ class CoordinationFaultsTest {
 
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");
     private static final int FAULTS = LONG ? 100 : Integer.getInteger("faults", 2);
-    private static final int HAND_OVERS = 500;
-    private static final Duration BOUND = Duration.ofMinutes(3);
+    private static final int LOCK_HANDOVERS = 500;
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /// Where the tree is: the first raft group of services.
     private static final Pattern LEADER =
             Pattern.compile("\"name\":\"services 1\",\"leader\":(\\d+)");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private enum Fault {
         KILL,
@@ -50,16 +50,16 @@ class CoordinationFaultsTest {
 
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
-    void nobodyLosesWhatItWasPromised() throws Exception {
+    void sessionsWatchesAndLocksSurviveFaults() throws Exception {
         long seed = Long.getLong("mainstay.seed", System.nanoTime());
         Random random = new Random(seed);
-        GuardedStore store = new GuardedStore();
-        RegisterClient.Shared shared = new RegisterClient.Shared();
-        List<RegisterClient> clients = new ArrayList<>();
+        FencedStore store = new FencedStore();
+        ZnodeRegisterClient.SharedState shared = new ZnodeRegisterClient.SharedState();
+        List<ZnodeRegisterClient> clients = new ArrayList<>();
         List<LockingClient> lockers = new ArrayList<>();
-        try (ThreeNodes cluster = new ThreeNodes(folder)) {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
             for (int i = 0; i < cluster.nodes().size(); i++) {
-                clients.add(new RegisterClient(addresses(cluster, i), "client" + i, shared));
+                clients.add(new ZnodeRegisterClient(addresses(cluster, i), "client" + i, shared));
                 lockers.add(new LockingClient(adminUrls(cluster, i), store));
             }
             Set<Integer> ports =
@@ -68,11 +68,11 @@ class CoordinationFaultsTest {
                             .collect(Collectors.toSet());
             Conditions.await(
                     "the nodes as servers",
-                    BOUND,
+                    TIMEOUT,
                     () -> clients.getFirst().serverPorts().equals(ports));
             Conditions.await(
                     "two synced followers in mntr",
-                    BOUND,
+                    TIMEOUT,
                     () -> {
                         var metrics =
                                 ZooKeeperClients.mntr(
@@ -84,18 +84,18 @@ class CoordinationFaultsTest {
                 Fault kind = Fault.values()[fault % Fault.values().length];
                 // The leader, or anybody.
                 int victim = fault < 2 ? leader(cluster) : random.nextInt(3);
-                happen(kind, cluster.nodes().get(victim), random);
+                inject(kind, cluster.nodes().get(victim), random);
                 awaitAllWatch(clients);
-                assertThat(shared.wrong).as("after %s of seed %d", kind, seed).isEmpty();
-                assertThat(store.wrong()).as("after %s of seed %d", kind, seed).isEmpty();
-                assertThat(clients.getFirst().names()).contains("client0", "client1", "client2");
+                assertThat(shared.violations).as("after %s of seed %d", kind, seed).isEmpty();
+                assertThat(store.violations()).as("after %s of seed %d", kind, seed).isEmpty();
+                assertThat(clients.getFirst().rootChildren()).contains("client0", "client1", "client2");
             }
             Conditions.await(
-                    "hand-overs of the lock", BOUND, () -> store.handOvers() >= HAND_OVERS);
-            assertThat(store.wrong()).isEmpty();
+                    "hand-overs of the lock", TIMEOUT, () -> store.handovers() >= LOCK_HANDOVERS);
+            assertThat(store.violations()).isEmpty();
             assertThat(shared.expired).hasValue(0);
             clients.removeLast().close();
-            assertThat(clients.getFirst().names())
+            assertThat(clients.getFirst().rootChildren())
                     .contains("client0", "client1")
                     .doesNotContain("client2");
             // Nothing is to change any more: the last node must have all of it.
@@ -105,38 +105,38 @@ class CoordinationFaultsTest {
             while (!clients.isEmpty()) {
                 clients.removeLast().close();
             }
-            LastReader.reads(cluster.nodes());
+            ReadOnlyModeScenario.run(cluster.nodes());
         } finally {
             for (LockingClient locker : lockers) {
                 locker.close();
             }
-            for (RegisterClient client : clients) {
+            for (ZnodeRegisterClient client : clients) {
                 client.close();
             }
         }
         System.out.printf(
                 "CoordinationFaultsTest: %d faults, %d hand-overs, %d old tokens refused, %d operations on the register (seed %d)%n",
-                FAULTS, store.handOvers(), store.refused(), shared.operations.get(), seed);
+                FAULTS, store.handovers(), store.rejected(), shared.operations.get(), seed);
     }
 
-    private static String addresses(ThreeNodes cluster, int first) {
+    private static String addresses(ThreeNodeCluster cluster, int first) {
         List<String> all = new ArrayList<>();
         cluster.nodes().forEach(node -> all.add("127.0.0.1:" + node.zooKeeperPort()));
         Collections.rotate(all, first);
         return String.join(",", all);
     }
 
-    private static List<URI> adminUrls(ThreeNodes cluster, int first) {
+    private static List<URI> adminUrls(ThreeNodeCluster cluster, int first) {
         List<URI> all = new ArrayList<>();
         cluster.nodes().forEach(node -> all.add(URI.create(node.httpUrl())));
         Collections.rotate(all, first);
         return all;
     }
 
-    private static int leader(ThreeNodes cluster) {
+    private static int leader(ThreeNodeCluster cluster) {
         return Conditions.awaitValue(
                 "a leader of the tree",
-                BOUND,
+                TIMEOUT,
                 () -> {
                     for (NodeProcess node : cluster.nodes()) {
                         try {
@@ -154,7 +154,7 @@ class CoordinationFaultsTest {
                 });
     }
 
-    private static void happen(Fault kind, NodeProcess node, Random random)
+    private static void inject(Fault kind, NodeProcess node, Random random)
             throws InterruptedException {
         switch (kind) {
             case KILL -> {
@@ -173,10 +173,10 @@ class CoordinationFaultsTest {
         }
     }
 
-    private static void awaitAllWatch(List<RegisterClient> clients) {
+    private static void awaitAllWatch(List<ZnodeRegisterClient> clients) {
         int version = clients.getFirst().change();
-        for (RegisterClient client : clients) {
-            Conditions.await("what a watch tells", BOUND, () -> client.watched >= version);
+        for (ZnodeRegisterClient client : clients) {
+            Conditions.await("what a watch tells", TIMEOUT, () -> client.watched >= version);
         }
     }
 }

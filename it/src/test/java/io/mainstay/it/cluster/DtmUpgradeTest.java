@@ -36,8 +36,8 @@ class DtmUpgradeTest {
                         ? EarlierBuild.classpath(directory, "ee71b888")
                         : program + "/lib/*";
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
-        try (ThreeNodes cluster =
-                new ThreeNodes(
+        try (ThreeNodeCluster cluster =
+                new ThreeNodeCluster(
                         released, directory.resolve("cluster"), hosts, "cluster.replicas=true")) {
             NodeProcess node = cluster.nodes().getFirst();
             assertThat(node.terminate()).isTrue();

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 final class EarlierBuild {
 
     /// The first that has copies of queues, and can finalize an upgrade.
-    static final String FIRST_WITH_COPIES = "1a666bbf";
+    static final String FIRST_WITH_REPLICAS = "1a666bbf";
 
     private static final Path REPOSITORY = Path.of("..");
     private static final long MINUTES = 15;
@@ -31,15 +31,15 @@ final class EarlierBuild {
 
     /// Its class path.
     ///
-    /// @param folder gets sources and classes
-    static String classpath(Path folder, String commit) throws IOException, InterruptedException {
-        Path sources = Files.createDirectories(folder.resolve("earlier"));
-        Path archive = folder.resolve("earlier.tar");
-        run(REPOSITORY, folder, "git", "archive", "-o", archive.toString(), commit);
-        run(sources, folder, "tar", "xf", archive.toString());
+    /// @param directory gets sources and classes
+    static String classpath(Path directory, String commit) throws IOException, InterruptedException {
+        Path sources = Files.createDirectories(directory.resolve("earlier"));
+        Path archive = directory.resolve("earlier.tar");
+        run(REPOSITORY, directory, "git", "archive", "-o", archive.toString(), commit);
+        run(sources, directory, "tar", "xf", archive.toString());
         run(
                 sources,
-                folder,
+                directory,
                 "mvn",
                 "-B",
                 "-q",
@@ -59,9 +59,9 @@ final class EarlierBuild {
         }
     }
 
-    private static void run(Path where, Path folder, String... command)
+    private static void run(Path where, Path directory, String... command)
             throws IOException, InterruptedException {
-        Path log = folder.resolve("earlier.log");
+        Path log = directory.resolve("earlier.log");
         Process process =
                 new ProcessBuilder(command)
                         .directory(where.toFile())

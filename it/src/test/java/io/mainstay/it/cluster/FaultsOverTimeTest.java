@@ -28,58 +28,58 @@ class FaultsOverTimeTest {
     private static final long MINUTES = Long.getLong("mainstay.minutes", 60);
     private static final Path PAGE = Path.of("target", "faults.html");
     private static final Duration LEASE = Duration.ofSeconds(8);
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     /// Between two faults, so that one sees which gap belongs to which.
     private static final long CALM_MS = 3_000;
 
     /// Gaps below are as usual.
-    private static final long LEAST_MS = 250;
+    private static final long MIN_GAP_MS = 250;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     @Timeout(value = 6, unit = TimeUnit.HOURS)
     void nothingConfirmedIsLost() throws Exception {
         long seed = Long.getLong("mainstay.seed", System.nanoTime());
-        RegisterClient.Shared register = new RegisterClient.Shared();
-        try (TestNetwork network = new ProxiedNetwork(3, folder);
-                ThreeNodes cluster = new ThreeNodes(folder, network.hosts());
+        ZnodeRegisterClient.SharedState register = new ZnodeRegisterClient.SharedState();
+        try (TestNetwork network = new ProxiedNetwork(3, directory);
+                ThreeNodeCluster cluster = new ThreeNodeCluster(directory, network.hosts());
                 RecoveringApplication application =
                         new RecoveringApplication(cluster.nodes(), "orders");
-                RegisteringClient services = new RegisteringClient(cluster.nodes());
-                RegisterClient znodes =
-                        new RegisterClient(zooKeepers(cluster.nodes()), "znodes", register)) {
-            Timeline timeline =
-                    new Timeline(
+                FailoverRegistrationLoad services = new FailoverRegistrationLoad(cluster.nodes());
+                ZnodeRegisterClient znodes =
+                        new ZnodeRegisterClient(zooKeepers(cluster.nodes()), "znodes", register)) {
+            FaultTimeline timeline =
+                    new FaultTimeline(
                             List.of(
-                                    new Lane("messages confirmed", LEAST_MS, application::confirms),
-                                    new Lane("messages delivered", LEAST_MS, application::arrivals),
-                                    new Lane("instances registered", LEAST_MS, services::answers),
-                                    new Lane(
+                                    new ProgressTracker("messages confirmed", MIN_GAP_MS, application::confirms),
+                                    new ProgressTracker("messages delivered", MIN_GAP_MS, application::arrivals),
+                                    new ProgressTracker("instances registered", MIN_GAP_MS, services::responseCount),
+                                    new ProgressTracker(
                                             "znodes read and written",
-                                            LEAST_MS,
+                                            MIN_GAP_MS,
                                             register.operations::get)));
             try (timeline) {
-                letFail(cluster, network, timeline, new Random(seed));
+                injectFaults(cluster, network, timeline, new Random(seed));
             } finally {
                 Files.writeString(PAGE, page(timeline).html());
                 System.out.println("FaultsOverTimeTest: see " + PAGE.toAbsolutePath());
             }
-            System.out.printf("seed %d: %s%n", seed, application.end());
-            assertThat(register.wrong).isEmpty();
+            System.out.printf("seed %d: %s%n", seed, application.stopAndVerify());
+            assertThat(register.violations).isEmpty();
             for (NodeProcess node : cluster.nodes()) {
-                awaitShown(node, services.acknowledged());
+                awaitRegistered(node, services.acknowledged());
             }
-            assertThat(znodes.names()).contains("znodes");
+            assertThat(znodes.rootChildren()).contains("znodes");
         }
     }
 
-    private static void letFail(
-            ThreeNodes cluster, TestNetwork network, Timeline timeline, Random random)
+    private static void injectFaults(
+            ThreeNodeCluster cluster, TestNetwork network, FaultTimeline timeline, Random random)
             throws Exception {
         while (true) {
-            for (Fault fault : Fault.plan(40, random)) {
+            for (ClusterFault fault : ClusterFault.plan(40, random)) {
                 Thread.sleep(CALM_MS);
                 if (timeline.nowMs() >= TimeUnit.MINUTES.toMillis(MINUTES)) {
                     return;
@@ -87,21 +87,21 @@ class FaultsOverTimeTest {
                 timeline.during(
                         fault.name(),
                         () -> {
-                            fault.happen(cluster.nodes(), network, random, LEASE);
+                            fault.inject(cluster.nodes(), network, random, LEASE);
                             cluster.awaitHealth();
                         });
             }
         }
     }
 
-    private static TimelinePage page(Timeline timeline) {
+    private static TimelinePage page(FaultTimeline timeline) {
         return new TimelinePage(
                 "%d faults of a cluster of three nodes in %d minutes"
                         .formatted(
-                                timeline.happenings().size(),
+                                timeline.faults().size(),
                                 TimeUnit.MILLISECONDS.toMinutes(timeline.nowMs())),
                 timeline.nowMs(),
-                timeline.happenings(),
+                timeline.faults(),
                 timeline.lanes());
     }
 
@@ -110,10 +110,10 @@ class FaultsOverTimeTest {
                 ",", nodes.stream().map(node -> "127.0.0.1:" + node.zooKeeperPort()).toList());
     }
 
-    private static void awaitShown(NodeProcess node, Set<String> acknowledged) {
+    private static void awaitRegistered(NodeProcess node, Set<String> acknowledged) {
         Conditions.await(
                 "all instances that were acknowledged",
-                LONG,
-                () -> WatchedNode.shown(node).containsAll(acknowledged));
+                TIMEOUT,
+                () -> RegistryPoller.fetchIds(node).containsAll(acknowledged));
     }
 }

@@ -2,7 +2,7 @@ package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Program;
+import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
@@ -19,31 +19,31 @@ import java.util.Map;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class FiveNodesTest {
 
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int PER_SECOND = 100;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private String status(NodeProcess node) throws Exception {
-        return new Program(folder)
+        return new CliRunner(directory)
                 .run(Map.of("MAINSTAY_SERVER", node.httpUrl()), "cluster", "status")
                 .out();
     }
 
-    private void awaitStatus(NodeProcess node, String sentence) {
-        Conditions.await("'" + sentence + "'", LONG, () -> status(node).contains(sentence));
+    private void awaitStatus(NodeProcess node, String message) {
+        Conditions.await("'" + message + "'", TIMEOUT, () -> status(node).contains(message));
     }
 
     @Test
-    void twoGoAndTheOthersGoOn() throws Exception {
-        try (ThreeNodes cluster = new ThreeNodes(folder)) {
+    void clusterSurvivesTheLossOfTwoNodes() throws Exception {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
             NodeProcess four = cluster.join("four");
             NodeProcess five = cluster.join("five");
             awaitStatus(one, "or two of which one has no copies of queues.");
-            try (Registrar load = new Registrar("SHOP", List.of(one, three, four));
+            try (RollingDeploymentLoad load = new RollingDeploymentLoad("SHOP", List.of(one, three, four));
                     CheckedQueue queue =
                             new CheckedQueue(
                                     "orders", four.amqpPort(), three.amqpPort(), PER_SECOND)) {
@@ -55,9 +55,9 @@ class FiveNodesTest {
                 two.restart();
                 five.restart();
                 awaitStatus(four, "or two of which one has no copies of queues.");
-                queue.end();
-                assertThat(queue.noticed).isEmpty();
-                assertThat(load.complaints()).isEmpty();
+                queue.stopAndDrain();
+                assertThat(queue.violations).isEmpty();
+                assertThat(load.violations()).isEmpty();
             }
         }
     }
@@ -65,6 +65,6 @@ class FiveNodesTest {
     private static void awaitMore(CheckedQueue queue) {
         long before = queue.confirmed.get();
         Conditions.await(
-                "more confirms", LONG, () -> queue.confirmed.get() > before + 3 * PER_SECOND);
+                "more confirms", TIMEOUT, () -> queue.confirmed.get() > before + 3 * PER_SECOND);
     }
 }

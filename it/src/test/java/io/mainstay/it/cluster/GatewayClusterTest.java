@@ -29,12 +29,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 @ExtendWith(ClusterPermit.class)
 class GatewayClusterTest {
 
-    private static final Duration SOON = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static void route(NodeProcess node, String id, String target) throws Exception {
-        TestHttp.Response answer =
+        TestHttp.Response response =
                 TestHttp.call(
                         "PUT",
                         node.httpUrl() + "/api/v1/gateway/routes/" + id,
@@ -42,7 +42,7 @@ class GatewayClusterTest {
                         {"uri": "%s", "predicates": ["Path=/%s/**"], "filters": ["IdempotencyKey"],
                          "metadata": {"namespace": "team-a"}}"""
                                 .formatted(target, id));
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
     }
 
     private static String post(HttpClient client, int port, String key) throws Exception {
@@ -56,7 +56,7 @@ class GatewayClusterTest {
     }
 
     @Test
-    void aRouteThatAnyNodeTakesHoldsOnAllAlsoUnderAnotherLeader() throws Exception {
+    void routeAddedOnAnyNodeAppliesOnAllAfterALeaderChange() throws Exception {
         AtomicInteger orders = new AtomicInteger();
         HttpServer service =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -71,7 +71,7 @@ class GatewayClusterTest {
                     exchange.close();
                 });
         service.start();
-        try (ThreeNodes three = new ThreeNodes(folder, "gateway.port=0");
+        try (ThreeNodeCluster three = new ThreeNodeCluster(directory, "gateway.port=0");
                 HttpClient client = HttpClient.newHttpClient()) {
             NodeProcess first = three.nodes().getFirst();
             NodeProcess last = three.nodes().getLast();
@@ -89,31 +89,31 @@ class GatewayClusterTest {
             for (NodeProcess node : three.nodes()) {
                 Conditions.await(
                         "an order through each node",
-                        SOON,
-                        () -> post(client, gateway(node), "k1").equals("order 1"));
+                        TIMEOUT,
+                        () -> post(client, gatewayPort(node), "k1").equals("order 1"));
             }
             assertThat(orders).hasValue(1);
 
             List<URI> addresses = new ArrayList<>();
             for (NodeProcess node : three.nodes()) {
-                addresses.add(URI.create("http://127.0.0.1:" + gateway(node) + "/orders/1"));
+                addresses.add(URI.create("http://127.0.0.1:" + gatewayPort(node) + "/orders/1"));
             }
-            try (Visitors visitors = new Visitors(addresses)) {
-                Conditions.await("visitors", SOON, () -> visitors.answered() > 100);
+            try (GatewayLoad visitors = new GatewayLoad(addresses)) {
+                Conditions.await("visitors", TIMEOUT, () -> visitors.successCount() > 100);
                 first.kill();
                 changeUnderAnotherLeader(three.nodes().get(1), last);
-                int before = visitors.answered();
-                Conditions.await("more of them", SOON, () -> visitors.answered() > before + 100);
+                int before = visitors.successCount();
+                Conditions.await("more of them", TIMEOUT, () -> visitors.successCount() > before + 100);
                 assertThat(visitors.lost()).isEmpty();
-                assertThat(visitors.moved()).isPositive();
+                assertThat(visitors.failoverCount()).isPositive();
             }
             int made = orders.get();
             Conditions.await(
                     "the first answer, as it was",
-                    SOON,
-                    () -> post(client, gateway(last), "k1").equals("order 1"));
+                    TIMEOUT,
+                    () -> post(client, gatewayPort(last), "k1").equals("order 1"));
             assertThat(orders).hasValue(made);
-            limitIsThatOfAllNodes(List.of(three.nodes().get(1), last));
+            assertRateLimitIsClusterWide(List.of(three.nodes().get(1), last));
         } finally {
             service.stop(0);
         }
@@ -122,7 +122,7 @@ class GatewayClusterTest {
     private static void changeUnderAnotherLeader(NodeProcess second, NodeProcess last) {
         Conditions.await(
                 "a change under another leader",
-                SOON,
+                TIMEOUT,
                 () ->
                         TestHttp.call(
                                                 "PUT",
@@ -132,12 +132,12 @@ class GatewayClusterTest {
                                 == 200);
         Conditions.await(
                 "the new route on the other node",
-                SOON,
-                () -> TestHttp.get("http://127.0.0.1:" + gateway(second) + "/b").body().equals("b"));
+                TIMEOUT,
+                () -> TestHttp.get("http://127.0.0.1:" + gatewayPort(second) + "/b").body().equals("b"));
     }
 
     /// Twenty at once and one a minute, of which each node would allow as many if it counted alone.
-    private static void limitIsThatOfAllNodes(List<NodeProcess> nodes) throws Exception {
+    private static void assertRateLimitIsClusterWide(List<NodeProcess> nodes) throws Exception {
         TestHttp.Response made =
                 TestHttp.call(
                         "PUT",
@@ -151,8 +151,8 @@ class GatewayClusterTest {
         assertThat(made.status()).as(made.body()).isEqualTo(200);
         int allowed = 0;
         for (NodeProcess node : nodes) {
-            String url = "http://127.0.0.1:" + gateway(node) + "/few";
-            Conditions.await("the limited route", SOON, () -> TestHttp.get(url).status() != 404);
+            String url = "http://127.0.0.1:" + gatewayPort(node) + "/few";
+            Conditions.await("the limited route", TIMEOUT, () -> TestHttp.get(url).status() != 404);
             for (int i = 0; i < 40; i++) {
                 allowed += TestHttp.get(url).status() == 200 ? 1 : 0;
             }
@@ -161,7 +161,7 @@ class GatewayClusterTest {
     }
 
     /// The port opens with the first route, and each node has a free one.
-    private static int gateway(NodeProcess node) throws Exception {
+    private static int gatewayPort(NodeProcess node) throws Exception {
         String overview = TestHttp.get(node.httpUrl() + "/api/v1/overview").body();
         var address =
                 java.util.regex.Pattern.compile("\"gateway\"\\s*:\\s*\"http://127.0.0.1:(\\d+)\"")

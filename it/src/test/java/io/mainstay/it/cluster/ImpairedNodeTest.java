@@ -39,16 +39,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 @ExtendWith(ClusterPermit.class)
 class ImpairedNodeTest {
 
-    private static final Duration LONG = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void nodeWithLowDiskHandsOverAndTheOthersServe() throws Exception {
         assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
-        SmallDisk disk = new SmallDisk(folder.resolve("one"));
+        SmallDisk disk = new SmallDisk(directory.resolve("one"));
         List<TestHost> hosts = List.of(disk.host(), TestHost.local(), TestHost.local());
-        try (ThreeNodes cluster = new ThreeNodes(folder, hosts, SmallDisk.SETTINGS)) {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
@@ -59,8 +59,8 @@ class ImpairedNodeTest {
                     new CheckedQueue("orders", two.amqpPort(), one.amqpPort(), 200)) {
                 disk.fill(one);
 
-                Conditions.await("the hand-over", LONG, () -> leads(two, "one") == 0);
-                assertAllGroupsTakeWrites(three);
+                Conditions.await("the hand-over", TIMEOUT, () -> leads(two, "one") == 0);
+                assertAllGroupsAcceptWrites(three);
                 for (NodeProcess other : List.of(two, three)) {
                     awaitBody(other, "/api/v1/overview", "Node one is low on disk");
                     assertThat(get(other, "/api/v1/cluster"))
@@ -75,16 +75,16 @@ class ImpairedNodeTest {
                 disk.free(one);
                 cluster.awaitHealth();
                 if (Boolean.getBoolean("mainstay.long")) {
-                    Conditions.await("its share again", LONG, () -> leads(two, "one") > 0);
+                    Conditions.await("its share again", TIMEOUT, () -> leads(two, "one") > 0);
                 }
-                queue.end();
-                assertThat(queue.noticed).isEmpty();
+                queue.stopAndDrain();
+                assertThat(queue.violations).isEmpty();
             }
         }
     }
 
     /// A starved machine causes timeouts, and warnings outside the kernel, which are right.
-    private static void assertBootstrapLogs(ThreeNodes cluster) {
+    private static void assertBootstrapLogs(ThreeNodeCluster cluster) {
         for (NodeProcess node : cluster.nodes()) {
             assertThat(node.process().log().lines())
                     .filteredOn(line -> line.matches(".*(WARN|ERROR).*mainstay\\.kernel\\..*"))
@@ -96,7 +96,7 @@ class ImpairedNodeTest {
                 .doesNotContainPattern("node \\d votes");
     }
 
-    private static void assertDelayedMessagesAreCountedEverywhere(ThreeNodes cluster)
+    private static void assertDelayedMessagesAreCountedEverywhere(ThreeNodeCluster cluster)
             throws Exception {
         try (Connection connection = connect(cluster.nodes().getFirst());
                 Channel channel = connection.createChannel()) {
@@ -108,12 +108,12 @@ class ImpairedNodeTest {
                             .headers(Map.of("x-delay", 3_600_000))
                             .build();
             channel.basicPublish("later", "", inAnHour, new byte[1]);
-            channel.waitForConfirmsOrDie(LONG.toMillis());
+            channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
         }
         for (NodeProcess node : cluster.nodes()) {
             Conditions.await(
                     "messages_delayed at " + node.httpUrl(),
-                    LONG,
+                    TIMEOUT,
                     () ->
                             management(node, "exchanges/%2F/later")
                                     .body()
@@ -122,7 +122,7 @@ class ImpairedNodeTest {
     }
 
     /// So many queues are spread over all raft groups.
-    private static void assertAllGroupsTakeWrites(NodeProcess node) throws Exception {
+    private static void assertAllGroupsAcceptWrites(NodeProcess node) throws Exception {
         try (Connection connection = connect(node);
                 Channel channel = connection.createChannel()) {
             channel.confirmSelect();
@@ -130,7 +130,7 @@ class ImpairedNodeTest {
                 channel.queueDeclare("q" + i, true, false, false, null);
                 channel.basicPublish("", "q" + i, null, new byte[1]);
             }
-            channel.waitForConfirmsOrDie(LONG.toMillis());
+            channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
         }
     }
 
@@ -138,10 +138,10 @@ class ImpairedNodeTest {
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void publishersAreBlockedWhileMostDisksAreLow() throws Exception {
         assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
-        SmallDisk first = new SmallDisk(folder.resolve("one"));
-        SmallDisk second = new SmallDisk(folder.resolve("two"));
+        SmallDisk first = new SmallDisk(directory.resolve("one"));
+        SmallDisk second = new SmallDisk(directory.resolve("two"));
         List<TestHost> hosts = List.of(first.host(), second.host(), TestHost.local());
-        try (ThreeNodes cluster = new ThreeNodes(folder, hosts, SmallDisk.SETTINGS)) {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess three = cluster.nodes().get(2);
             List<String> events = new CopyOnWriteArrayList<>();
             // It ends with the node: the close of a blocked connection would wait.
@@ -155,50 +155,50 @@ class ImpairedNodeTest {
             second.fill(cluster.nodes().get(1));
             Conditions.await(
                     "the alarm",
-                    LONG,
+                    TIMEOUT,
                     () -> three.process().log().contains("Publishers are blocked"));
             awaitBody(three, "/api/v1/overview", "quorum-disk-low");
             channel.basicPublish("", "orders", null, new byte[1]);
-            Conditions.await("connection.blocked", LONG, () -> events.contains("low on disk"));
+            Conditions.await("connection.blocked", TIMEOUT, () -> events.contains("low on disk"));
 
             second.free(cluster.nodes().get(1));
-            channel.waitForConfirmsOrDie(LONG.toMillis());
+            channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
             assertThat(channel.messageCount("orders")).isEqualTo(1);
         }
     }
 
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
-    void nodeWithNoSpaceLeftCatchesUpWhenThereIsSome() throws Exception {
+    void nodeWithAFullDiskCatchesUpWhenSpaceIsFreed() throws Exception {
         assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
-        SmallDisk disk = new SmallDisk(folder.resolve("one"));
+        SmallDisk disk = new SmallDisk(directory.resolve("one"));
         List<TestHost> hosts = List.of(disk.host(), TestHost.local(), TestHost.local());
-        try (ThreeNodes cluster = new ThreeNodes(folder, hosts, SmallDisk.SETTINGS)) {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             disk.exhaust(one);
-            Conditions.await("the hand-over", LONG, () -> leads(two, "one") == 0);
+            Conditions.await("the hand-over", TIMEOUT, () -> leads(two, "one") == 0);
 
             // More than the spare segments of its journal hold.
-            List<Ballast> published = new ArrayList<>();
+            List<QueueBacklog> published = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
-                published.add(new Ballast(two.amqpPort()));
+                published.add(new QueueBacklog(two.amqpPort()));
             }
-            assertAllGroupsTakeWrites(two);
-            for (Ballast each : published) {
+            assertAllGroupsAcceptWrites(two);
+            for (QueueBacklog each : published) {
                 each.close();
             }
 
             disk.free(one);
             cluster.awaitHealth();
-            Conditions.await("its share again", LONG, () -> leads(two, "one") > 0);
+            Conditions.await("its share again", TIMEOUT, () -> leads(two, "one") > 0);
         }
     }
 
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void slowNodeHandsOver() throws Exception {
-        try (ThreeNodes cluster = new ThreeNodes(folder)) {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
@@ -211,15 +211,15 @@ class ImpairedNodeTest {
                             two,
                             "/api/v1/overview",
                             "Node one is much slower than the other nodes");
-                    Conditions.await("the hand-over", LONG, () -> leads(two, "one") == 0);
+                    Conditions.await("the hand-over", TIMEOUT, () -> leads(two, "one") == 0);
                 } finally {
                     throttled.set(false);
                     throttle.join();
                 }
                 cluster.awaitHealth();
-                Conditions.await("its share again", LONG, () -> leads(two, "one") > 0);
-                queue.end();
-                assertThat(queue.noticed).isEmpty();
+                Conditions.await("its share again", TIMEOUT, () -> leads(two, "one") > 0);
+                queue.stopAndDrain();
+                assertThat(queue.violations).isEmpty();
             }
         }
     }
@@ -227,7 +227,7 @@ class ImpairedNodeTest {
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void nodeWithAMemoryAlarmHandsOver() throws Exception {
-        Path java = folder.resolve("java-with-low-watermark");
+        Path java = directory.resolve("java-with-low-watermark");
         Files.writeString(
                 java,
                 "#!/bin/sh\nexec '%s' \"$@\" -X amqp.memory-watermark-percent=10\n"
@@ -239,16 +239,16 @@ class ImpairedNodeTest {
                         List.of("-Xmx160m", "-Xmn80m", "-XX:MaxTenuringThreshold=0"),
                         "127.0.0.1",
                         "127.0.0.1:" + ReservedPorts.reserve());
-        try (ThreeNodes cluster =
-                new ThreeNodes(folder, List.of(small, TestHost.local(), TestHost.local()))) {
+        try (ThreeNodeCluster cluster =
+                new ThreeNodeCluster(directory, List.of(small, TestHost.local(), TestHost.local()))) {
             NodeProcess two = cluster.nodes().get(1);
 
             awaitBody(two, "/api/v1/overview", "Node one is low on memory");
-            Conditions.await("the hand-over", LONG, () -> leads(two, "one") == 0);
+            Conditions.await("the hand-over", TIMEOUT, () -> leads(two, "one") == 0);
 
             assertThat(management(two, "health/checks/alarms").body())
                     .contains("rabbit@one", "memory");
-            assertAllGroupsTakeWrites(two);
+            assertAllGroupsAcceptWrites(two);
         }
     }
 
@@ -275,7 +275,7 @@ class ImpairedNodeTest {
     }
 
     private static void awaitBody(NodeProcess node, String path, String text) {
-        Conditions.await(text, LONG, () -> get(node, path).contains(text));
+        Conditions.await(text, TIMEOUT, () -> get(node, path).contains(text));
     }
 
     private static String get(NodeProcess node, String path) throws Exception {
@@ -291,7 +291,7 @@ class ImpairedNodeTest {
                                                 + "/api/"
                                                 + path))
                         .header("Authorization", "Basic Z3Vlc3Q6Z3Vlc3Q=")
-                        .timeout(LONG)
+                        .timeout(TIMEOUT)
                         .build();
         try (HttpClient client = HttpClient.newHttpClient()) {
             return client.send(request, HttpResponse.BodyHandlers.ofString());
@@ -302,7 +302,7 @@ class ImpairedNodeTest {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort());
-        factory.setHandshakeTimeout((int) LONG.toMillis());
+        factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
         factory.setAutomaticRecoveryEnabled(false);
         return factory.newConnection();
     }

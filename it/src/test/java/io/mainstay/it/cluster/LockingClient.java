@@ -16,18 +16,18 @@ final class LockingClient implements AutoCloseable {
     private static final long PAUSE_MS = 100;
 
     private final LockClient locks;
-    private final GuardedStore store;
+    private final FencedStore store;
     private final Thread thread;
-    private volatile boolean ended;
+    private volatile boolean closed;
 
-    LockingClient(List<URI> nodes, GuardedStore store) {
+    LockingClient(List<URI> nodes, FencedStore store) {
         this.locks = LockClient.of(nodes, Credentials.NONE, SESSION);
         this.store = store;
-        this.thread = Thread.ofPlatform().name("locking").start(this::live);
+        this.thread = Thread.ofPlatform().name("locking").start(this::run);
     }
 
-    private void live() {
-        while (!ended) {
+    private void run() {
+        while (!closed) {
             long before = store.newest();
             try (HeldLock lock = locks.lock("store")) {
                 store.write(lock, before);
@@ -43,13 +43,13 @@ final class LockingClient implements AutoCloseable {
         try {
             Thread.sleep(PAUSE_MS);
         } catch (InterruptedException stopped) {
-            ended = true;
+            closed = true;
         }
     }
 
     @Override
     public void close() throws InterruptedException {
-        ended = true;
+        closed = true;
         thread.interrupt();
         thread.join();
         locks.close();

@@ -3,7 +3,7 @@ package io.mainstay.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.it.Program;
+import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
@@ -21,18 +21,18 @@ import java.util.Map;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class LostMachineTest {
 
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
-    private Program.Ended ask(NodeProcess node, String... command) throws Exception {
-        return new Program(folder).run(Map.of("MAINSTAY_SERVER", node.httpUrl()), command);
+    private CliRunner.Result runCli(NodeProcess node, String... command) throws Exception {
+        return new CliRunner(directory).run(Map.of("MAINSTAY_SERVER", node.httpUrl()), command);
     }
 
-    private static void awaitShown(NodeProcess node, List<String> ids) {
+    private static void awaitRegistered(NodeProcess node, List<String> ids) {
         Conditions.await(
                 "all of " + ids,
-                LONG,
+                TIMEOUT,
                 () -> {
                     String all = TestHttp.get(node.eurekaUrl() + "apps/").body();
                     return ids.stream().allMatch(id -> all.contains("\"" + id + "\""));
@@ -40,27 +40,27 @@ class LostMachineTest {
     }
 
     @Test
-    void anotherMachineTakesItsPlaceAndWhoIsTakenOutStaysOut() throws Exception {
-        try (ThreeNodes cluster = new ThreeNodes(folder)) {
+    void lostMachineIsReplacedAndRemovedNodeCannotRejoin() throws Exception {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
-            try (Registrar load = new Registrar("SHOP", List.of(one, two))) {
+            try (RollingDeploymentLoad load = new RollingDeploymentLoad("SHOP", List.of(one, two))) {
                 cluster.nodes().get(2).kill();
-                assertThat(ask(one, "cluster", "replace", "three", "--dry-run").out())
+                assertThat(runCli(one, "cluster", "replace", "three", "--dry-run").out())
                         .contains("A new machine joins", "Should it start again");
-                Program.Ended replaced =
-                        ask(one, "cluster", "replace", "three", "--yes", "--no-wait");
+                CliRunner.Result replaced =
+                        runCli(one, "cluster", "replace", "three", "--yes", "--no-wait");
                 assertThat(replaced.exitCode()).as(replaced.toString()).isZero();
                 assertThat(replaced.out()).contains("--join");
                 NodeProcess four = cluster.join("four");
-                cluster.awaitGone("three");
+                cluster.awaitRemoved("three");
                 cluster.awaitVoters();
                 cluster.awaitHealth();
 
-                assertThat(ask(one, "cluster", "remove", "one", "--yes").exitCode()).isEqualTo(6);
-                Program.Ended removed = ask(one, "cluster", "remove", "two", "--yes");
+                assertThat(runCli(one, "cluster", "remove", "one", "--yes").exitCode()).isEqualTo(6);
+                CliRunner.Result removed = runCli(one, "cluster", "remove", "two", "--yes");
                 assertThat(removed.exitCode()).as(removed.toString()).isZero();
-                Conditions.await("the end of its process", LONG, () -> !two.process().isAlive());
+                Conditions.await("the end of its process", TIMEOUT, () -> !two.process().isAlive());
                 assertThat(two.process().log()).contains("was taken out of its cluster");
                 assertThatThrownBy(two::restart).hasMessageContaining("--discard");
 
@@ -69,9 +69,9 @@ class LostMachineTest {
                 List<String> registered = load.registered();
                 assertThat(registered).hasSizeGreaterThan(5);
                 for (NodeProcess node : List.of(one, four, again)) {
-                    awaitShown(node, registered);
+                    awaitRegistered(node, registered);
                 }
-                assertThat(load.complaints()).isEmpty();
+                assertThat(load.violations()).isEmpty();
             }
         }
     }

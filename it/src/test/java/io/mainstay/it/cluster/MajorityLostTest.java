@@ -7,7 +7,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 
-import io.mainstay.it.Program;
+import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
@@ -28,23 +28,23 @@ import java.util.regex.Pattern;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class MajorityLostTest {
 
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final String QUEUE = "orders";
     private static final int MESSAGES = 50;
 
     /// A node that has not applied all entries.
     private static final Pattern BEHIND = Pattern.compile("\"behind\"\\s*:\\s*[1-9]");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
-    private Program.Ended run(String... command) throws Exception {
-        return new Program(folder).run(Map.of(), command);
+    private CliRunner.Result run(String... command) throws Exception {
+        return new CliRunner(directory).run(Map.of(), command);
     }
 
-    private static void awaitShown(NodeProcess node, List<String> ids) {
+    private static void awaitRegistered(NodeProcess node, List<String> ids) {
         Conditions.await(
                 "all of " + ids,
-                LONG,
+                TIMEOUT,
                 () -> {
                     String all = TestHttp.get(node.eurekaUrl() + "apps/").body();
                     return ids.stream().allMatch(id -> all.contains("\"" + id + "\""));
@@ -52,29 +52,29 @@ class MajorityLostTest {
     }
 
     private String data(String name) {
-        return folder.resolve(name + "/data").toString();
+        return directory.resolve(name + "/data").toString();
     }
 
     @Test
-    void theLastOneGoesOnAndABackupOfAllIsGoodForOne() throws Exception {
-        try (ThreeNodes cluster = new ThreeNodes(folder)) {
+    void survivorContinuesAloneAndAClusterBackupRestoresToOneNode() throws Exception {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
             List<String> registered;
-            try (Registrar load = new Registrar("SHOP", List.of(one, two, three))) {
-                Conditions.await("some services", LONG, () -> load.registered().size() > 5);
+            try (RollingDeploymentLoad load = new RollingDeploymentLoad("SHOP", List.of(one, two, three))) {
+                Conditions.await("some services", TIMEOUT, () -> load.registered().size() > 5);
                 registered = load.registered();
             }
-            String backup = folder.resolve("all.backup").toString();
-            Program.Ended made = run("backup", backup, "--server", one.httpUrl());
+            String backup = directory.resolve("all.backup").toString();
+            CliRunner.Result made = run("backup", backup, "--server", one.httpUrl());
             assertThat(made.exitCode()).as(made.toString()).isZero();
-            awaitShown(two, registered);
+            awaitRegistered(two, registered);
             publish(three);
             // Two of three confirm, and the third may be a moment behind.
             Conditions.await(
                     "everything everywhere",
-                    LONG,
+                    TIMEOUT,
                     () ->
                             !BEHIND.matcher(TestHttp.get(one.httpUrl() + "/api/v1/cluster").body())
                                     .find());
@@ -87,23 +87,23 @@ class MajorityLostTest {
             assertThat(run("cluster", "recover", "--data", data("two")).out())
                     .contains(
                             "knew 2 other nodes", "that have no copy here", "Nothing was changed");
-            Program.Ended recovered = run("cluster", "recover", "--data", data("two"), "--yes");
+            CliRunner.Result recovered = run("cluster", "recover", "--data", data("two"), "--yes");
             assertThat(recovered.exitCode()).as(recovered.toString()).isZero();
             two.restart();
-            awaitShown(two, registered);
-            assertThat(waiting(two)).isEqualTo(MESSAGES);
-            try (BeatingClient fresh = new BeatingClient("SHOP", "after", 60, List.of(two), 0)) {
-                awaitShown(two, List.of("after"));
-                refusesBoth(one, three);
-                assertThat(fresh.complaints()).isEmpty();
+            awaitRegistered(two, registered);
+            assertThat(readyCount(two)).isEqualTo(MESSAGES);
+            try (HeartbeatingClient fresh = new HeartbeatingClient("SHOP", "after", 60, List.of(two), 0)) {
+                awaitRegistered(two, List.of("after"));
+                assertBothAreRejected(one, three);
+                assertThat(fresh.violations()).isEmpty();
             }
-            restores(backup, registered);
+            assertRestores(backup, registered);
         }
     }
 
     private static Connection connect(NodeProcess node) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setHandshakeTimeout((int) LONG.toMillis());
+        factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort());
         return factory.newConnection();
@@ -118,11 +118,11 @@ class MajorityLostTest {
                 channel.basicPublish(
                         "", QUEUE, MessageProperties.MINIMAL_PERSISTENT_BASIC, new byte[100]);
             }
-            channel.waitForConfirmsOrDie(LONG.toMillis());
+            channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
         }
     }
 
-    private static int waiting(NodeProcess node) throws Exception {
+    private static int readyCount(NodeProcess node) throws Exception {
         try (Connection connection = connect(node);
                 Channel channel = connection.createChannel()) {
             int found = 0;
@@ -133,13 +133,13 @@ class MajorityLostTest {
         }
     }
 
-    private static void refusesBoth(NodeProcess... others) {
+    private static void assertBothAreRejected(NodeProcess... others) {
         List<CompletableFuture<String>> starts =
                 List.of(others).stream()
                         .map(
                                 node ->
                                         CompletableFuture.supplyAsync(
-                                                () -> whyNot(node),
+                                                () -> startFailure(node),
                                                 task -> Thread.ofPlatform().start(task)))
                         .toList();
         for (CompletableFuture<String> start : starts) {
@@ -148,23 +148,23 @@ class MajorityLostTest {
     }
 
     /// It may be ready for a moment, before it has heard the word.
-    private static String whyNot(NodeProcess node) {
+    private static String startFailure(NodeProcess node) {
         try {
             node.restart();
         } catch (IllegalStateException refused) {
             return String.valueOf(refused.getMessage());
         }
-        Conditions.await("its end", LONG, () -> !node.process().isAlive());
+        Conditions.await("its end", TIMEOUT, () -> !node.process().isAlive());
         return node.process().log();
     }
 
-    private void restores(String backup, List<String> registered)
+    private void assertRestores(String backup, List<String> registered)
             throws IOException, InterruptedException {
-        Program.Ended restored =
-                new Program(folder).run(Map.of(), "restore", backup, "--data", data("copy"));
+        CliRunner.Result restored =
+                new CliRunner(directory).run(Map.of(), "restore", backup, "--data", data("copy"));
         assertThat(restored.exitCode()).as(restored.toString()).isZero();
-        try (NodeProcess copy = NodeProcess.start(folder.resolve("copy"))) {
-            awaitShown(copy, registered);
+        try (NodeProcess copy = NodeProcess.start(directory.resolve("copy"))) {
+            awaitRegistered(copy, registered);
             assertThat(TestHttp.get(copy.httpUrl() + "/api/v1/cluster").body())
                     .contains("One node: what it has is lost with its machine");
         }

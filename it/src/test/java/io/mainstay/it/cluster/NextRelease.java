@@ -22,13 +22,13 @@ final class NextRelease {
 
     /// Its class path.
     ///
-    /// @param folder gets the class that differs
-    static String classpath(Path folder) throws IOException {
+    /// @param directory gets the class that differs
+    static String classpath(Path directory) throws IOException {
         String source = Files.readString(LEVELS);
         if (!NEWEST.matcher(source).find()) {
             throw new IOException(LEVELS + " does not say " + NEWEST);
         }
-        Path classes = Files.createDirectories(folder.resolve("next"));
+        Path classes = Files.createDirectories(directory.resolve("next"));
         Path changed = classes.resolve("FormatLevel.java");
         Files.writeString(changed, NEWEST.matcher(source).replaceFirst("$1 + 1"));
         String present = JavaProcess.sameClasspath();

@@ -2,7 +2,7 @@ package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Browser;
+import io.mainstay.it.HeadlessBrowser;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -14,20 +14,20 @@ import java.nio.file.Path;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class NodesPageTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void nodesAreDrainedBalancedReplacedAndRemoved() throws Exception {
-        try (Browser browser = Browser.open();
-                ThreeNodes cluster = new ThreeNodes(folder)) {
-            browser.go(cluster.nodes().getFirst().httpUrl());
+        try (HeadlessBrowser browser = HeadlessBrowser.open();
+                ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
+            browser.navigate(cluster.nodes().getFirst().httpUrl());
             browser.click("Nodes");
             browser.awaitText(".verdict", "Any one node may be lost.");
 
-            browser.clickCalled("Drain three");
+            browser.clickByLabel("Drain three");
             browser.awaitText(".told", "The others take over what ");
             browser.awaitText(".nodes .tag", "drained");
-            browser.clickCalled("Let three lead again");
+            browser.clickByLabel("Let three lead again");
             browser.awaitText(".told", " leads again within seconds.");
 
             browser.click("Rebalance\u2026");
@@ -39,20 +39,20 @@ class NodesPageTest {
             browser.awaitText("dialog", "The copies lie well");
             browser.click("Cancel");
 
-            browser.clickCalled("Replace three");
+            browser.clickByLabel("Replace three");
             browser.awaitText("dialog li", "A new machine joins");
             browser.click("Replace");
             browser.awaitText(".told", "mainstay start --join");
             browser.awaitText(".nodes .tag", "being replaced");
-            browser.clickCalled("Keep three");
+            browser.clickByLabel("Keep three");
             browser.awaitText(".told", " stays.");
 
-            browser.clickCalled("Remove three");
+            browser.clickByLabel("Remove three");
             browser.awaitText("dialog li", "Its process ends");
             browser.click("Remove");
             browser.awaitText(".told", " is none of the cluster any more.");
             browser.awaitNoText(".nodes .name", "three");
-            assertThat(browser.complaints()).isEmpty();
+            assertThat(browser.errors()).isEmpty();
         }
     }
 }

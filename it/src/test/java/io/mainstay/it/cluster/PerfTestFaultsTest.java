@@ -2,7 +2,7 @@ package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Examples;
+import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -22,14 +22,14 @@ import java.util.stream.Collectors;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class PerfTestFaultsTest {
 
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int FAULTS = 4;
 
     /// In which it is told that messages were confirmed and came.
-    private static final Pattern GOES_ON =
+    private static final Pattern PROGRESS_LINE =
             Pattern.compile("confirmed: [1-9]\\d* msg/s.*received: [1-9]\\d* msg/s");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private JavaProcess launch(List<NodeProcess> nodes) {
         String uris =
@@ -41,7 +41,7 @@ class PerfTestFaultsTest {
                         "perf-test",
                         JavaProcess.sameJava(),
                         JavaProcess.quickStartFlags("128m"),
-                        JavaProcess.classpathOf(Examples.perfTest()),
+                        JavaProcess.classpathOf(ExamplePaths.perfTest()),
                         "com.rabbitmq.perf.PerfTest",
                         List.of(
                                 "--uris",
@@ -64,15 +64,15 @@ class PerfTestFaultsTest {
                                 "100",
                                 "--connection-recovery-interval",
                                 "1"),
-                        folder.resolve("perf-test.log")));
+                        directory.resolve("perf-test.log")));
     }
 
     /// Until some seconds more have passed in which messages went through.
-    private static void goOn(JavaProcess load) {
+    private static void awaitProgress(JavaProcess load) {
         long enough = seconds(load) + 3;
         Conditions.await(
                 "messages of PerfTest",
-                LONG,
+                TIMEOUT,
                 () -> {
                     assertThat(load.isAlive()).as(load.log()).isTrue();
                     return seconds(load) >= enough;
@@ -80,28 +80,28 @@ class PerfTestFaultsTest {
     }
 
     private static long seconds(JavaProcess load) {
-        Matcher lines = GOES_ON.matcher(load.log());
+        Matcher lines = PROGRESS_LINE.matcher(load.log());
         return lines.results().count();
     }
 
     @Test
-    void itGoesOnThroughFaultsOfTheLeader() throws Exception {
-        try (ThreeNodes cluster = new ThreeNodes(folder);
+    void perfTestContinuesThroughLeaderFaults() throws Exception {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory);
                 JavaProcess load = launch(cluster.nodes())) {
-            goOn(load);
+            awaitProgress(load);
             for (int fault = 0; fault < FAULTS; fault++) {
                 NodeProcess leader = cluster.leader("load");
                 if (fault % 2 == 0) {
                     leader.kill();
-                    goOn(load);
+                    awaitProgress(load);
                     leader.restart();
                 } else {
                     leader.process().pause();
-                    goOn(load);
+                    awaitProgress(load);
                     leader.process().resume();
                 }
                 cluster.awaitHealth();
-                goOn(load);
+                awaitProgress(load);
             }
             assertThat(load.terminate()).isTrue();
             assertThat(load.log()).doesNotContain("Main thread caught exception");

@@ -33,17 +33,17 @@ final class PikaClient implements AutoCloseable {
                         .start();
     }
 
-    private static @Nullable Boolean there;
+    private static @Nullable Boolean installed;
 
     /// Whether this machine has pika; in CI it must.
-    static synchronized boolean isThere() throws IOException, InterruptedException {
-        if (there == null) {
-            there = look();
+    static synchronized boolean isInstalled() throws IOException, InterruptedException {
+        if (installed == null) {
+            installed = probeInstallation();
         }
-        return there;
+        return installed;
     }
 
-    private static boolean look() throws IOException, InterruptedException {
+    private static boolean probeInstallation() throws IOException, InterruptedException {
         boolean found = new ProcessBuilder(PYTHON, "-c", "import pika").start().waitFor() == 0;
         if (!found && System.getenv("MAINSTAY_CI") != null) {
             throw new IllegalStateException("Debian's python3-pika is missing");
@@ -52,7 +52,7 @@ final class PikaClient implements AutoCloseable {
     }
 
     /// Publishes no more, and checks that everything came as it should.
-    void end() throws IOException, InterruptedException {
+    void stopAndVerify() throws IOException, InterruptedException {
         process.getOutputStream().close();
         assertThat(process.waitFor(120, TimeUnit.SECONDS)).as("pika ends").isTrue();
         List<String> said = process.inputReader().lines().toList();

@@ -35,14 +35,14 @@ class QueueFaultsTest {
     private static final int FAULTS = LONG ? 400 : Integer.getInteger("faults", 1);
     private static final int QUEUES = 3;
     private static final int PER_SECOND = LONG ? 300 : 30;
-    private static final int LEAST_CONFIRMED = (LONG ? 1_250 : 200) * FAULTS;
+    private static final int MIN_CONFIRMED = (LONG ? 1_250 : 200) * FAULTS;
 
     /// A fault without a pause of that length was none.
-    private static final Duration EFFECT = Duration.ofMillis(150);
+    private static final Duration MIN_EFFECTIVE_PAUSE = Duration.ofMillis(150);
 
-    private static final Duration BOUND = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final Map<Fault, List<Long>> pauses = new EnumMap<>(Fault.class);
     private final List<CheckedQueue> queues = new ArrayList<>();
@@ -67,48 +67,48 @@ class QueueFaultsTest {
 
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
-    void clientsElsewhereNoticeNothingButPauses() throws Exception {
+    void clientsOnOtherNodesSeeOnlyPauses() throws Exception {
         long seed = Long.getLong("mainstay.seed", System.nanoTime());
         Random random = new Random(seed);
         RecoveringApplication application = null;
         PikaClient pika = null;
         NodeProcess pikaAvoids = null;
-        try (ThreeNodes cluster = new ThreeNodes(folder)) {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
             List<NodeProcess> nodes = cluster.nodes();
             int[] ports = nodes.stream().mapToInt(NodeProcess::amqpPort).toArray();
             for (int i = 0; i < QUEUES; i++) {
                 queues.add(
                         new CheckedQueue("q-" + i, ports[i % 3], ports[(i + 1) % 3], PER_SECOND));
             }
-            knowsWhatItMissed(nodes.getLast(), nodes.getFirst());
+            assertCatchesUpOnDeclarations(nodes.getLast(), nodes.getFirst());
             application = new RecoveringApplication(nodes, "orders");
             await(100);
-            for (int fault = 0; effective() < FAULTS || confirmed() < LEAST_CONFIRMED; fault++) {
+            for (int fault = 0; effective() < FAULTS || confirmed() < MIN_CONFIRMED; fault++) {
                 // Queues are led by different nodes: each has its turn.
                 NodeProcess leader = cluster.leader(queues.get(fault % QUEUES).name);
                 int next = (nodes.indexOf(leader) + 1) % nodes.size();
                 for (CheckedQueue queue : queues) {
-                    queue.leave(leader.amqpPort(), ports[next]);
+                    queue.moveAwayFrom(leader.amqpPort(), ports[next]);
                 }
-                if (PikaClient.isThere() && leader != pikaAvoids) {
+                if (PikaClient.isInstalled() && leader != pikaAvoids) {
                     if (pika != null) {
-                        pika.end();
+                        pika.stopAndVerify();
                     }
                     pika = new PikaClient("pika-" + fault, ports[next], ports[(next + 1) % 3]);
                     pikaAvoids = leader;
                 }
-                happen(pick(random), leader, random);
+                inject(pick(random), leader, random);
                 cluster.awaitHealth();
                 assertThat(fault).as("faults without an effect").isLessThan(3 * FAULTS + 20);
             }
             for (CheckedQueue queue : queues) {
-                queue.end();
-                assertThat(queue.noticed).as("%s, seed %d", queue.name, seed).isEmpty();
+                queue.stopAndDrain();
+                assertThat(queue.violations).as("%s, seed %d", queue.name, seed).isEmpty();
             }
             System.out.println(
-                    "QueueFaultsTest, an application that recovers: " + application.end());
+                    "QueueFaultsTest, an application that recovers: " + application.stopAndVerify());
             if (pika != null) {
-                pika.end();
+                pika.stopAndVerify();
             }
         } finally {
             if (pika != null) {
@@ -129,7 +129,7 @@ class QueueFaultsTest {
                         + " were marked (seed %d); the longest silence of a queue in ms:%n",
                 effective(),
                 confirmed(),
-                queues.stream().mapToLong(queue -> queue.again.get()).sum(),
+                queues.stream().mapToLong(queue -> queue.redeliveries.get()).sum(),
                 seed);
         pauses.forEach(
                 (kind, all) -> {
@@ -141,7 +141,7 @@ class QueueFaultsTest {
     }
 
     /// A node that stood still while a queue was declared has it for the next client that asks.
-    private static void knowsWhatItMissed(NodeProcess behind, NodeProcess other) throws Exception {
+    private static void assertCatchesUpOnDeclarations(NodeProcess behind, NodeProcess other) throws Exception {
         try (Connection early = connect(behind);
                 Connection declaring = connect(other);
                 Channel asks = early.createChannel()) {
@@ -158,7 +158,7 @@ class QueueFaultsTest {
 
     private static Connection connect(NodeProcess node) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setHandshakeTimeout((int) BOUND.toMillis());
+        factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort());
         return factory.newConnection();
@@ -179,9 +179,9 @@ class QueueFaultsTest {
         queues.forEach(queue -> before.put(queue, queue.confirmed.get()));
         Conditions.await(
                 "queues that go on",
-                BOUND,
+                TIMEOUT,
                 () ->
-                        queues.stream().anyMatch(queue -> !queue.noticed.isEmpty())
+                        queues.stream().anyMatch(queue -> !queue.violations.isEmpty())
                                 || confirmed() >= enough
                                         && queues.stream()
                                                 .allMatch(
@@ -189,7 +189,7 @@ class QueueFaultsTest {
                                                                 queue.confirmed.get()
                                                                         > before.get(queue)));
         for (CheckedQueue queue : queues) {
-            assertThat(queue.noticed).as(queue.name).isEmpty();
+            assertThat(queue.violations).as(queue.name).isEmpty();
         }
     }
 
@@ -202,7 +202,7 @@ class QueueFaultsTest {
     }
 
     /// Does it, and waits until the queues go on before the node is back.
-    private void happen(Fault kind, NodeProcess node, Random random) throws InterruptedException {
+    private void inject(Fault kind, NodeProcess node, Random random) throws InterruptedException {
         queues.forEach(CheckedQueue::longestPause);
         switch (kind) {
             case PAUSE, LONG_PAUSE -> {
@@ -225,7 +225,7 @@ class QueueFaultsTest {
                         .map(CheckedQueue::longestPause)
                         .max(Duration::compareTo)
                         .orElseThrow();
-        if (pause.compareTo(EFFECT) >= 0) {
+        if (pause.compareTo(MIN_EFFECTIVE_PAUSE) >= 0) {
             pauses.computeIfAbsent(kind, any -> new ArrayList<>()).add(pause.toMillis());
         }
         if (kind == Fault.KILL || kind == Fault.PLANNED_STOP) {

@@ -30,11 +30,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// An application that knows all nodes and may lose its own: RabbitMQ's client for Java recovers its connections, and it publishes again what was not confirmed when one broke.
 final class RecoveringApplication implements AutoCloseable {
 
-    private static final int MOST_UNCONFIRMED = 50;
+    private static final int MAX_UNCONFIRMED = 50;
     private static final int PREFETCH = 100;
     private static final int RECOVER_MS = 200;
     private static final int PACE_MS = 10;
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     private final String queue;
     private final List<Address> addresses = new ArrayList<>();
@@ -43,25 +43,25 @@ final class RecoveringApplication implements AutoCloseable {
     private final Channel channel;
 
     /// By the number of the channel that they are confirmed under.
-    private final ConcurrentSkipListMap<Long, Long> open = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Long, Long> unconfirmed = new ConcurrentSkipListMap<>();
 
     /// Not published, as the connection broke before. Of the publisher.
-    private final List<Long> waiting = new ArrayList<>();
+    private final List<Long> deferred = new ArrayList<>();
 
     private final Set<Long> confirmed = ConcurrentHashMap.newKeySet();
 
     /// Published a second time, so that nobody can mark them.
-    private final Set<Long> repeated = ConcurrentHashMap.newKeySet();
+    private final Set<Long> republished = ConcurrentHashMap.newKeySet();
 
     private final Set<Long> seen = ConcurrentHashMap.newKeySet();
 
     /// Came without a mark. What waited in the client when its connection broke may reach us after its second delivery.
-    private final Set<Long> unmarked = ConcurrentHashMap.newKeySet();
+    private final Set<Long> firstDeliveries = ConcurrentHashMap.newKeySet();
 
-    private final List<String> noticed = new CopyOnWriteArrayList<>();
+    private final List<String> violations = new CopyOnWriteArrayList<>();
     private final AtomicInteger recoveries = new AtomicInteger();
     private final Thread publisher;
-    private volatile boolean over;
+    private volatile boolean stopped;
     private volatile boolean recovering;
     private long last = -1;
 
@@ -76,11 +76,11 @@ final class RecoveringApplication implements AutoCloseable {
         channel.addConfirmListener(
                 (tag, multiple) -> {
                     var answered =
-                            multiple ? open.headMap(tag, true) : open.subMap(tag, true, tag, true);
+                            multiple ? unconfirmed.headMap(tag, true) : unconfirmed.subMap(tag, true, tag, true);
                     confirmed.addAll(answered.values());
                     answered.clear();
                 },
-                (tag, multiple) -> noticed.add("a message is refused"));
+                (tag, multiple) -> violations.add("a message is refused"));
         consuming = connect();
         consume();
         publisher = Thread.ofPlatform().name("application").start(this::publish);
@@ -96,7 +96,7 @@ final class RecoveringApplication implements AutoCloseable {
     private final class Recoveries implements RecoveryListener {
         @Override
         public void handleRecoveryStarted(Recoverable recoverable) {
-            synchronized (open) {
+            synchronized (unconfirmed) {
                 recovering = true;
             }
         }
@@ -111,7 +111,7 @@ final class RecoveringApplication implements AutoCloseable {
     private void publish() {
         long next = 0;
         int known = 0;
-        while (!over || !open.isEmpty() || !waiting.isEmpty()) {
+        while (!stopped || !unconfirmed.isEmpty() || !deferred.isEmpty()) {
             try {
                 Thread.sleep(PACE_MS);
                 int now = recoveries.get();
@@ -120,15 +120,15 @@ final class RecoveringApplication implements AutoCloseable {
                 }
                 if (now != known) {
                     known = now;
-                    List<Long> again = new ArrayList<>(open.values());
-                    open.clear();
-                    repeated.addAll(again);
-                    again.addAll(waiting);
-                    waiting.clear();
+                    List<Long> again = new ArrayList<>(unconfirmed.values());
+                    unconfirmed.clear();
+                    republished.addAll(again);
+                    again.addAll(deferred);
+                    deferred.clear();
                     for (long number : again) {
                         send(number);
                     }
-                } else if (!over && channel.isOpen() && open.size() < MOST_UNCONFIRMED) {
+                } else if (!stopped && channel.isOpen() && unconfirmed.size() < MAX_UNCONFIRMED) {
                     send(next++);
                 }
             } catch (IOException | AlreadyClosedException broken) {
@@ -141,12 +141,12 @@ final class RecoveringApplication implements AutoCloseable {
 
     /// Numbers of the channel begin anew with its recovery: until what is open was taken out, none of the new ones is given.
     private void send(long number) throws IOException {
-        synchronized (open) {
+        synchronized (unconfirmed) {
             if (recovering) {
-                waiting.add(number);
+                deferred.add(number);
                 return;
             }
-            open.put(channel.getNextPublishSeqNo(), number);
+            unconfirmed.put(channel.getNextPublishSeqNo(), number);
             byte[] body = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
             channel.basicPublish("", queue, MessageProperties.MINIMAL_PERSISTENT_BASIC, body);
         }
@@ -157,7 +157,7 @@ final class RecoveringApplication implements AutoCloseable {
         its.basicQos(PREFETCH);
         DeliverCallback came =
                 (tag, delivery) -> {
-                    came(
+                    onDelivery(
                             ByteBuffer.wrap(delivery.getBody()).getLong(),
                             delivery.getEnvelope().isRedeliver());
                     try {
@@ -166,17 +166,17 @@ final class RecoveringApplication implements AutoCloseable {
                         // It comes again.
                     }
                 };
-        its.basicConsume(queue, false, came, tag -> noticed.add("the consumer was cancelled"));
+        its.basicConsume(queue, false, came, tag -> violations.add("the consumer was cancelled"));
     }
 
-    private synchronized void came(long number, boolean marked) {
-        if (!marked && !unmarked.add(number) && !repeated.contains(number)) {
-            noticed.add("message %d comes again and is not marked".formatted(number));
+    private synchronized void onDelivery(long number, boolean redelivered) {
+        if (!redelivered && !firstDeliveries.add(number) && !republished.contains(number)) {
+            violations.add("message %d comes again and is not marked".formatted(number));
         }
         // Marked ones were with a consumer whose end was noticed after the next one had begun.
-        if (seen.add(number) && !marked && !repeated.contains(number)) {
+        if (seen.add(number) && !redelivered && !republished.contains(number)) {
             if (number < last) {
-                noticed.add("message %d comes after %d".formatted(number, last));
+                violations.add("message %d comes after %d".formatted(number, last));
             }
             last = number;
         }
@@ -193,15 +193,15 @@ final class RecoveringApplication implements AutoCloseable {
     }
 
     /// Publishes no more, and checks that everything came.
-    String end() throws InterruptedException {
-        over = true;
-        publisher.join(LONG);
+    String stopAndVerify() throws InterruptedException {
+        stopped = true;
+        publisher.join(TIMEOUT);
         Conditions.await(
                 "confirmed messages of " + queue,
-                LONG,
-                () -> seen.containsAll(confirmed) || !noticed.isEmpty());
-        assertThat(noticed).as(queue).isEmpty();
-        assertThat(open).as("unconfirmed").isEmpty();
+                TIMEOUT,
+                () -> seen.containsAll(confirmed) || !violations.isEmpty());
+        assertThat(violations).as(queue).isEmpty();
+        assertThat(unconfirmed).as("unconfirmed").isEmpty();
         Set<Long> missing = new TreeSet<>(confirmed);
         missing.removeAll(seen);
         assertThat(missing).as("confirmed and lost").isEmpty();
@@ -211,7 +211,7 @@ final class RecoveringApplication implements AutoCloseable {
 
     @Override
     public void close() {
-        over = true;
+        stopped = true;
         publisher.interrupt();
         publishing.abort(1_000);
         consuming.abort(1_000);

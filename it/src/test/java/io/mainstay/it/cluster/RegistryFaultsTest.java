@@ -29,29 +29,29 @@ class RegistryFaultsTest {
     /// Links that are cut by proxies, also where the system allows better.
     private static final boolean PROXIED = Boolean.getBoolean("proxied");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     @Timeout(value = 90, unit = TimeUnit.MINUTES)
-    void nobodyHealthyIsForgotten() throws Exception {
+    void noHealthyInstanceIsEvicted() throws Exception {
         long seed = Long.getLong("mainstay.seed", System.nanoTime());
         if (PROXIED || !NamespaceNetwork.isSupported()) {
-            RegistryFaults.run(new ProxiedNetwork(3, folder), folder, FAULTS, seed);
+            RegistryFaultsProgram.run(new ProxiedNetwork(3, directory), directory, FAULTS, seed);
             return;
         }
         try (JavaProcess run =
                 JavaProcess.start(
                         new JavaProcess.Command(
                                 "faults",
-                                NamespaceNetwork.isolatedJava(folder),
+                                NamespaceNetwork.isolatedJava(directory),
                                 flags(),
                                 System.getProperty("java.class.path"),
-                                RegistryFaults.class.getName(),
-                                List.of(folder.toString(), "" + FAULTS, "" + seed),
-                                folder.resolve("faults.log")))) {
+                                RegistryFaultsProgram.class.getName(),
+                                List.of(directory.toString(), "" + FAULTS, "" + seed),
+                                directory.resolve("faults.log")))) {
             Conditions.await("the end", Duration.ofMinutes(80), () -> !run.isAlive());
             System.out.println(run.log());
-            Path failure = folder.resolve(RegistryFaults.FAILURE);
+            Path failure = directory.resolve(RegistryFaultsProgram.FAILURE);
             assertThat(failure)
                     .as("seed %d: %s", seed, Files.exists(failure) ? Files.readString(failure) : "")
                     .doesNotExist();

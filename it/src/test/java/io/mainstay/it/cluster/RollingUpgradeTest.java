@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.mainstay.it.Program;
+import io.mainstay.it.CliRunner;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
@@ -26,24 +26,24 @@ import java.util.Map;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class RollingUpgradeTest {
 
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int PER_SECOND = 100;
 
     /// A file with the class path of an earlier program; without it one is built.
     private static final String EARLIER = System.getProperty("mainstay.earlier", "");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
-    private Program.Ended ask(NodeProcess node, String... command) throws Exception {
-        return new Program(folder).run(Map.of("MAINSTAY_SERVER", node.httpUrl()), command);
+    private CliRunner.Result runCli(NodeProcess node, String... command) throws Exception {
+        return new CliRunner(directory).run(Map.of("MAINSTAY_SERVER", node.httpUrl()), command);
     }
 
     /// As an operator does it: applications are at another node first.
-    static void replace(ThreeNodes cluster, CheckedQueue queue, NodeProcess node, String classpath)
+    static void replace(ThreeNodeCluster cluster, CheckedQueue queue, NodeProcess node, String classpath)
             throws Exception {
         List<NodeProcess> nodes = cluster.nodes();
         NodeProcess next = nodes.get((nodes.indexOf(node) + 1) % nodes.size());
-        queue.leave(node.amqpPort(), next.amqpPort());
+        queue.moveAwayFrom(node.amqpPort(), next.amqpPort());
         assertThat(node.terminate()).isTrue();
         node.restart(classpath);
         cluster.awaitVoters();
@@ -53,7 +53,7 @@ class RollingUpgradeTest {
     void toTheNextRelease() throws Exception {
         roll(
                 JavaProcess.sameClasspath(),
-                NextRelease.classpath(folder),
+                NextRelease.classpath(directory),
                 nodes ->
                         assertThat(TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body())
                                 .containsPattern("\"format\"\\s*:\\s*" + (FormatLevel.NEWEST + 1)));
@@ -62,38 +62,38 @@ class RollingUpgradeTest {
     @Test
     void fromAnEarlierRelease() throws Exception {
         assumeTrue(
-                !EARLIER.isEmpty() || EarlierBuild.isInHistory(EarlierBuild.FIRST_WITH_COPIES),
-                "the commit " + EarlierBuild.FIRST_WITH_COPIES + " in the git history");
+                !EARLIER.isEmpty() || EarlierBuild.isInHistory(EarlierBuild.FIRST_WITH_REPLICAS),
+                "the commit " + EarlierBuild.FIRST_WITH_REPLICAS + " in the git history");
         String earlier =
                 EARLIER.isEmpty()
-                        ? EarlierBuild.classpath(folder, EarlierBuild.FIRST_WITH_COPIES)
+                        ? EarlierBuild.classpath(directory, EarlierBuild.FIRST_WITH_REPLICAS)
                         : Files.readString(Path.of(EARLIER)).strip();
-        roll(earlier, JavaProcess.sameClasspath(), nodes -> noWayBack(nodes, earlier));
+        roll(earlier, JavaProcess.sameClasspath(), nodes -> assertNoDowngrade(nodes, earlier));
     }
 
     /// The present release has written what the earlier one does not know.
-    private void noWayBack(List<NodeProcess> nodes, String earlier) throws Exception {
-        Program.Ended ended =
-                ask(nodes.getFirst(), "queue", "create", "near", "--argument", "x-copies=1");
+    private void assertNoDowngrade(List<NodeProcess> nodes, String earlier) throws Exception {
+        CliRunner.Result ended =
+                runCli(nodes.getFirst(), "queue", "create", "near", "--argument", "x-copies=1");
         assertThat(ended.exitCode()).as(ended.toString()).isZero();
         nodes.getLast().terminate();
         assertThatThrownBy(() -> nodes.getLast().restart(earlier))
                 .hasMessageContaining("later release");
     }
 
-    private interface Look {
+    private interface FinalCheck {
         void at(List<NodeProcess> nodes) throws Exception;
     }
 
-    private void roll(String earlier, String later, Look last) throws Exception {
-        try (ThreeNodes cluster =
-                new ThreeNodes(
+    private void roll(String earlier, String later, FinalCheck last) throws Exception {
+        try (ThreeNodeCluster cluster =
+                new ThreeNodeCluster(
                         earlier,
-                        folder,
+                        directory,
                         List.of(TestHost.local(), TestHost.local(), TestHost.local()),
                         "cluster.replicas=true")) {
             List<NodeProcess> nodes = cluster.nodes();
-            try (Registrar load = new Registrar("SHOP", nodes);
+            try (RollingDeploymentLoad load = new RollingDeploymentLoad("SHOP", nodes);
                     CheckedQueue queue =
                             new CheckedQueue(
                                     "orders",
@@ -101,29 +101,29 @@ class RollingUpgradeTest {
                                     nodes.get(1).amqpPort(),
                                     PER_SECOND)) {
                 replace(cluster, queue, nodes.getLast(), later);
-                assertThat(ask(nodes.getLast(), "cluster", "finalize").err())
+                assertThat(runCli(nodes.getLast(), "cluster", "finalize").err())
                         .contains("Upgrade these first");
                 replace(cluster, queue, nodes.getLast(), earlier);
                 for (NodeProcess node : nodes) {
                     replace(cluster, queue, node, later);
                 }
-                Program.Ended ended = ask(nodes.getFirst(), "cluster", "finalize");
+                CliRunner.Result ended = runCli(nodes.getFirst(), "cluster", "finalize");
                 assertThat(ended.exitCode()).as(ended.toString()).isZero();
-                allKnow(nodes, load.registered());
-                assertThat(load.complaints()).isEmpty();
-                queue.end();
-                assertThat(queue.noticed).isEmpty();
+                awaitRegisteredOnAll(nodes, load.registered());
+                assertThat(load.violations()).isEmpty();
+                queue.stopAndDrain();
+                assertThat(queue.violations).isEmpty();
             }
             last.at(nodes);
         }
     }
 
-    static void allKnow(List<NodeProcess> nodes, List<String> registered) {
+    static void awaitRegisteredOnAll(List<NodeProcess> nodes, List<String> registered) {
         assertThat(registered).hasSizeGreaterThan(5);
         for (NodeProcess node : nodes) {
             Conditions.await(
                     "all of " + registered,
-                    LONG,
+                    TIMEOUT,
                     () -> {
                         String all = TestHttp.get(node.eurekaUrl() + "apps/").body();
                         return registered.stream().allMatch(id -> all.contains("\"" + id + "\""));

@@ -2,7 +2,7 @@ package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.transactions.Branches;
+import io.mainstay.it.transactions.FakeBranchService;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
@@ -16,11 +16,11 @@ import java.util.List;
 final class SagaWorkload extends Workload {
 
     private final List<NodeProcess> nodes;
-    private final Branches branches = new Branches();
+    private final FakeBranchService branches = new FakeBranchService();
 
     SagaWorkload(List<NodeProcess> nodes) throws IOException {
         this.nodes = nodes;
-        branches.answer("/decline", 409);
+        branches.respond("/decline", 409);
     }
 
     private static boolean fails(int number) {

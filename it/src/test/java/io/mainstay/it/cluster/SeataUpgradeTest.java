@@ -3,7 +3,7 @@ package io.mainstay.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.it.Program;
+import io.mainstay.it.CliRunner;
 import io.mainstay.it.transactions.SeataFixture;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -35,8 +35,8 @@ class SeataUpgradeTest {
                         ? EarlierBuild.classpath(directory, "ee71b888")
                         : program + "/lib/*";
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
-        try (ThreeNodes cluster =
-                        new ThreeNodes(
+        try (ThreeNodeCluster cluster =
+                        new ThreeNodeCluster(
                                 released,
                                 directory.resolve("cluster"),
                                 hosts,
@@ -71,8 +71,8 @@ class SeataUpgradeTest {
             assertThatThrownBy(() -> seata.run("actions/tcc?commit"))
                     .hasMessageContaining("TCC branch update error");
 
-            Program.Ended finalized =
-                    new Program(directory)
+            CliRunner.Result finalized =
+                    new CliRunner(directory)
                             .run(Map.of("MAINSTAY_SERVER", node.httpUrl()), "cluster", "finalize");
             assertThat(finalized.exitCode()).as(finalized.toString()).isZero();
             runSaga(seata, node, "hangsForward", "succeeded", "A B hang B");
@@ -82,7 +82,7 @@ class SeataUpgradeTest {
         }
     }
 
-    private static void upgrade(ThreeNodes cluster, NodeProcess node) {
+    private static void upgrade(ThreeNodeCluster cluster, NodeProcess node) {
         assertThat(node.terminate()).isTrue();
         node.restart(JavaProcess.sameClasspath());
         cluster.awaitVoters();

@@ -32,22 +32,22 @@ class SharedTopicFaultsTest {
     private static final int PARTITIONS = 6;
     private static final int RECORDS = 6_000;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void whatASharedGroupSettledStaysSettledOverSigkill() throws Exception {
-        try (ThreeNodes cluster = new ThreeNodes(folder)) {
+    void recordsSettledByAShareGroupStaySettledAfterSigkill() throws Exception {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
             Set<String> all = prepare(cluster);
             try (ShareWorker worker = new ShareWorker(client(cluster), "work")) {
                 for (NodeProcess node : cluster.nodes()) {
                     cluster.awaitHealth();
-                    worker.take();
+                    worker.acquire();
                     worker.settle();
-                    worker.take();
+                    worker.acquire();
                     node.kill();
                     worker.settle();
-                    worker.take();
+                    worker.acquire();
                     worker.settle();
                     node.restart();
                 }
@@ -56,7 +56,7 @@ class SharedTopicFaultsTest {
         }
     }
 
-    private static Map<String, Object> client(ThreeNodes cluster) {
+    private static Map<String, Object> client(ThreeNodeCluster cluster) {
         Map<String, Object> settings = new HashMap<>();
         settings.put(
                 "bootstrap.servers",
@@ -69,7 +69,7 @@ class SharedTopicFaultsTest {
         return settings;
     }
 
-    private static Set<String> prepare(ThreeNodes cluster) throws Exception {
+    private static Set<String> prepare(ThreeNodeCluster cluster) throws Exception {
         Set<String> all = new HashSet<>();
         try (Admin admin = Admin.create(client(cluster));
                 KafkaProducer<String, String> producer = new KafkaProducer<>(client(cluster))) {

@@ -25,9 +25,9 @@ import java.util.List;
 @ExtendWith(ClusterPermit.class)
 class SixNodesTest {
 
-    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
 
@@ -47,14 +47,14 @@ class SixNodesTest {
             }
             nodes.add(
                     NodeProcess.start(
-                            folder.resolve("n" + number), settings.toArray(String[]::new)));
+                            directory.resolve("n" + number), settings.toArray(String[]::new)));
         }
         awaitHealthy();
         assertThat(nodesWithReplicas()).containsExactly("n1", "n2", "n3");
 
         String replace = nodes.getFirst().httpUrl() + "/api/v1/cluster/nodes/n2/replaced";
         assertThat(TestHttp.call("PUT", replace, "{}").status()).isEqualTo(200);
-        Conditions.await("the end of n2", LONG, () -> !nodes.get(1).process().isAlive());
+        Conditions.await("the end of n2", TIMEOUT, () -> !nodes.get(1).process().isAlive());
         awaitHealthy();
 
         assertThat(nodesWithReplicas()).containsExactly("n1", "n3", "n4");
@@ -64,7 +64,7 @@ class SixNodesTest {
 
     private void awaitHealthy() {
         Conditions.await(
-                "a healthy cluster", LONG, () -> "HEALTHY".equals(CliJson.member(cluster(), "state")));
+                "a healthy cluster", TIMEOUT, () -> "HEALTHY".equals(CliJson.member(cluster(), "state")));
     }
 
     private List<Object> nodesWithReplicas() throws Exception {

@@ -2,7 +2,7 @@ package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Program;
+import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
@@ -21,50 +21,50 @@ import java.util.stream.Stream;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SpareNodeTest {
 
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int PER_SECOND = 300;
 
     private static final Pattern MOVED =
             Pattern.compile("\"name\"\\s*:\\s*\"one\",\\s*\"copies\"\\s*:\\s*false");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
-    private Program.Ended ask(NodeProcess node, String... command) throws Exception {
-        Program.Ended ended =
-                new Program(folder).run(Map.of("MAINSTAY_SERVER", node.httpUrl()), command);
+    private CliRunner.Result runCli(NodeProcess node, String... command) throws Exception {
+        CliRunner.Result ended =
+                new CliRunner(directory).run(Map.of("MAINSTAY_SERVER", node.httpUrl()), command);
         assertThat(ended.exitCode()).as(ended.toString()).isZero();
         return ended;
     }
 
     @Test
-    void takesThePlaceOfAnother() throws Exception {
-        try (ThreeNodes cluster = new ThreeNodes(folder)) {
+    void spareNodeReplacesAnother() throws Exception {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
             NodeProcess four = cluster.join("four");
             try (CheckedQueue queue =
                     new CheckedQueue("orders", one.amqpPort(), three.amqpPort(), PER_SECOND)) {
-                assertThat(ask(one, "cluster", "replace", "two", "--dry-run").out())
+                assertThat(runCli(one, "cluster", "replace", "two", "--dry-run").out())
                         .contains("four takes its place");
-                ask(one, "cluster", "replace", "two", "--yes");
-                Conditions.await("the end of its process", LONG, () -> !two.process().isAlive());
+                runCli(one, "cluster", "replace", "two", "--yes");
+                Conditions.await("the end of its process", TIMEOUT, () -> !two.process().isAlive());
                 assertThat(four.process().log()).contains("this one starts anew");
                 cluster.awaitVoters();
                 cluster.awaitHealth();
-                assertThat(ask(one, "cluster", "rebalance", "--dry-run").out())
+                assertThat(runCli(one, "cluster", "rebalance", "--dry-run").out())
                         .containsAnyOf("WILL BE LED BY", "about the same");
-                ask(three, "cluster", "rebalance");
-                ask(three, "cluster", "drain", "one");
-                queue.end();
-                assertThat(queue.noticed).isEmpty();
+                runCli(three, "cluster", "rebalance");
+                runCli(three, "cluster", "drain", "one");
+                queue.stopAndDrain();
+                assertThat(queue.violations).isEmpty();
             }
         }
     }
 
     @Test
-    void takesTheCopiesOfAnotherThatStays() throws Exception {
-        try (ThreeNodes cluster = new ThreeNodes(folder)) {
+    void spareNodeTakesOverTheReplicasOfARunningNode() throws Exception {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
@@ -72,16 +72,16 @@ class SpareNodeTest {
             String[] move = {"cluster", "move-copies", "one", "--to", "four"};
             try (CheckedQueue queue =
                     new CheckedQueue("orders", two.amqpPort(), three.amqpPort(), PER_SECOND)) {
-                assertThat(ask(two, with(move, "--dry-run")).out()).contains("four starts anew");
-                ask(two, with(move, "--yes", "--no-wait"));
+                assertThat(runCli(two, with(move, "--dry-run")).out()).contains("four starts anew");
+                runCli(two, with(move, "--yes", "--no-wait"));
                 awaitLog(four, "this one starts anew, and gets them");
                 awaitLog(one, "this one starts anew, without them");
                 awaitMoved(two);
-                assertThat(ask(two, "cluster", "move-copies", "--dry-run").out())
+                assertThat(runCli(two, "cluster", "move-copies", "--dry-run").out())
                         .containsPattern("one +no ")
                         .containsPattern("four +yes ");
-                queue.end();
-                assertThat(queue.noticed).isEmpty();
+                queue.stopAndDrain();
+                assertThat(queue.violations).isEmpty();
             }
             // A start does not bring them back.
             assertThat(one.terminate()).isTrue();
@@ -92,31 +92,31 @@ class SpareNodeTest {
 
     /// Somebody takes the move back, then the node that gets the copies is killed, and the one that gives them.
     @Test
-    void aMoveOutlivesTheNodesThatItConcerns() throws Exception {
-        try (ThreeNodes cluster = new ThreeNodes(folder, "cluster.copy-bytes-per-second=1MiB")) {
+    void replicaMoveSurvivesKillsOfItsSourceAndTarget() throws Exception {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory, "cluster.copy-bytes-per-second=1MiB")) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
             NodeProcess four = cluster.join("four");
-            try (Ballast ballast = new Ballast(three.amqpPort());
+            try (QueueBacklog ballast = new QueueBacklog(three.amqpPort());
                     CheckedQueue queue =
                             new CheckedQueue(
                                     "orders", two.amqpPort(), three.amqpPort(), PER_SECOND)) {
                 String[] move = {"cluster", "move-copies", "one", "--to", "four", "--yes"};
-                Program.Started waiting =
-                        new Program(folder)
+                CliRunner.RunningCommand waiting =
+                        new CliRunner(directory)
                                 .start(Map.of("MAINSTAY_SERVER", two.httpUrl()), null, move);
                 awaitHalfWay(two);
-                ask(two, "cluster", "move-copies", "one", "--undo");
+                runCli(two, "cluster", "move-copies", "one", "--undo");
                 assertThat(waiting.await().err()).contains("the copies of one stay there");
                 awaitMoving(two, "\"moving\":\"\"");
                 cluster.awaitHealth();
 
-                ask(two, with(move, "--no-wait"));
+                runCli(two, with(move, "--no-wait"));
                 awaitHalfWay(two);
                 four.kill();
                 awaitMoving(two, "Itisaway:theymoveonwhenitisback.");
-                assertThat(ask(two, "cluster", "status").out())
+                assertThat(runCli(two, "cluster", "status").out())
                         .contains("mainstay cluster move-copies one --undo");
                 four.restart();
                 awaitHalfWay(two);
@@ -124,9 +124,9 @@ class SpareNodeTest {
                 awaitMoving(two, "\"name\":\"one\",\"state\":\"away\"");
                 one.restart();
                 awaitMoved(two);
-                queue.end();
-                assertThat(queue.noticed).isEmpty();
-                ballast.awaitWhole();
+                queue.stopAndDrain();
+                assertThat(queue.violations).isEmpty();
+                ballast.awaitAllMessages();
             }
         }
     }
@@ -140,7 +140,7 @@ class SpareNodeTest {
         Pattern sought = Pattern.compile(pattern);
         Conditions.await(
                 pattern,
-                LONG,
+                TIMEOUT,
                 () ->
                         sought.matcher(
                                         TestHttp.get(asked.httpUrl() + "/api/v1/cluster")
@@ -153,7 +153,7 @@ class SpareNodeTest {
     private static void awaitMoved(NodeProcess asked) {
         Conditions.await(
                 "copies that are elsewhere",
-                LONG,
+                TIMEOUT,
                 () -> {
                     String places = TestHttp.get(asked.httpUrl() + "/api/v1/cluster/copies").body();
                     return places.replaceAll("\\s", "").contains("\"objection\":\"\"")
@@ -165,7 +165,7 @@ class SpareNodeTest {
         return Stream.concat(Stream.of(words), Stream.of(more)).toArray(String[]::new);
     }
 
-    private static void awaitLog(NodeProcess node, String sentence) {
-        Conditions.await(sentence, LONG, () -> node.process().log().contains(sentence));
+    private static void awaitLog(NodeProcess node, String message) {
+        Conditions.await(message, TIMEOUT, () -> node.process().log().contains(message));
     }
 }

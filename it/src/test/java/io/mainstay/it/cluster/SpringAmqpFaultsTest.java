@@ -2,7 +2,7 @@ package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Examples;
+import io.mainstay.it.ExamplePaths;
 import io.mainstay.it.SpringProgram;
 import io.mainstay.testkit.NodeProcess;
 
@@ -24,7 +24,7 @@ class SpringAmqpFaultsTest {
     private static final int COUNT = 500;
     private static final int KILLS = 3;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private SpringProgram launch(
             List<NodeProcess> nodes, String name, String profile, String... more) {
@@ -37,24 +37,24 @@ class SpringAmqpFaultsTest {
                         List.of(
                                 "--spring.rabbitmq.addresses=" + addresses,
                                 "--spring.profiles.active=" + profile,
-                                "--orders.books=" + folder.resolve("books")));
+                                "--orders.books=" + directory.resolve("books")));
         arguments.addAll(List.of(more));
         return SpringProgram.launch(
                 name,
-                Examples.springAmqp(),
+                ExamplePaths.springAmqp(),
                 "io.mainstay.example.amqp.OrdersApplication",
-                folder,
+                directory,
                 arguments.toArray(String[]::new));
     }
 
     private static int confirmed(SpringProgram order) {
-        return order.said("confirmed").stream().mapToInt(Integer::parseInt).max().orElse(0);
+        return order.linesAfter("confirmed").stream().mapToInt(Integer::parseInt).max().orElse(0);
     }
 
     @Test
     void everyOrderIsPaidOnceThroughKillsOfTheLeader() throws Exception {
         Set<String> expected = new TreeSet<>();
-        try (ThreeNodes cluster = new ThreeNodes(folder);
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory);
                 SpringProgram payment = launch(cluster.nodes(), "payment", "payment")) {
             payment.awaitReady();
             for (int kill = 1; kill <= KILLS; kill++) {
@@ -70,7 +70,7 @@ class SpringAmqpFaultsTest {
                     NodeProcess leader = cluster.leader("payment");
                     leader.kill();
                     assertThat(confirmed(order)).as("in the middle").isLessThan(COUNT);
-                    order.awaitEnd();
+                    order.awaitExit();
                     leader.restart();
                 }
                 cluster.awaitHealth();
@@ -78,8 +78,8 @@ class SpringAmqpFaultsTest {
                     expected.add(name + "-" + i);
                 }
             }
-            payment.await("all paid", () -> payment.said("paid").containsAll(expected));
-            assertThat(payment.said("paid")).doesNotHaveDuplicates();
+            payment.await("all paid", () -> payment.linesAfter("paid").containsAll(expected));
+            assertThat(payment.linesAfter("paid")).doesNotHaveDuplicates();
         }
     }
 }

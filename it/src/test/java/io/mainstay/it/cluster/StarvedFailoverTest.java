@@ -25,12 +25,12 @@ import java.util.List;
 @ExtendWith(ClusterPermit.class)
 class StarvedFailoverTest {
 
-    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int HOGS_PER_CORE = Integer.getInteger("hogs", 4);
     private static final int ROUNDS = Integer.getInteger("rounds", 1);
     private static final int QUEUES = 12;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final List<Thread> hogs = new ArrayList<>();
     private final List<CheckedQueue> queues = new ArrayList<>();
@@ -45,8 +45,8 @@ class StarvedFailoverTest {
 
     @Test
     void confirmsResumeAfterAKillAndAPartition() throws Exception {
-        try (TestNetwork network = new ProxiedNetwork(3, folder);
-                ThreeNodes cluster = new ThreeNodes(folder, network.hosts())) {
+        try (TestNetwork network = new ProxiedNetwork(3, directory);
+                ThreeNodeCluster cluster = new ThreeNodeCluster(directory, network.hosts())) {
             List<NodeProcess> nodes = cluster.nodes();
             NodeProcess victim = nodes.getFirst();
             for (int i = 0; i < QUEUES; i++) {
@@ -72,18 +72,18 @@ class StarvedFailoverTest {
                 network.heal();
             }
             for (CheckedQueue queue : queues) {
-                queue.end();
-                assertThat(queue.noticed).as(queue.name).isEmpty();
+                queue.stopAndDrain();
+                assertThat(queue.violations).as(queue.name).isEmpty();
             }
         }
     }
 
     /// Starts the load once the node leads a queue.
-    private void awaitLeading(ThreeNodes cluster, NodeProcess node) {
+    private void awaitLeading(ThreeNodeCluster cluster, NodeProcess node) {
         cluster.awaitHealth();
         Conditions.await(
                 "a queue that the first node leads",
-                LONG,
+                TIMEOUT,
                 () -> queues.stream().anyMatch(queue -> cluster.leader(queue.name) == node));
         for (int i = 0; i < HOGS_PER_CORE * Runtime.getRuntime().availableProcessors(); i++) {
             hogs.add(Thread.ofPlatform().daemon().start(StarvedFailoverTest::spin));
@@ -99,7 +99,7 @@ class StarvedFailoverTest {
             CheckedQueue queue = queues.get(i);
             long enough = before.get(i) + count;
             Conditions.await(
-                    "confirms of " + queue.name, LONG, () -> queue.confirmed.get() > enough);
+                    "confirms of " + queue.name, TIMEOUT, () -> queue.confirmed.get() > enough);
         }
     }
 

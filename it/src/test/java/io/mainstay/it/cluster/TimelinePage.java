@@ -1,7 +1,7 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.it.cluster.Lane.Gap;
-import io.mainstay.it.cluster.Timeline.Happening;
+import io.mainstay.it.cluster.ProgressTracker.Gap;
+import io.mainstay.it.cluster.FaultTimeline.FaultEvent;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,22 +9,23 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A [Timeline] as a page for browsers: a picture with a bar for each gap, the higher the longer, and a table of the gaps by fault.
-record TimelinePage(String title, long lengthMs, List<Happening> faults, List<Lane> lanes) {
+/// A [FaultTimeline] as a page for browsers: a picture with a bar for each gap, the higher the
+/// longer, and a table of the gaps by fault.
+record TimelinePage(String title, long lengthMs, List<FaultEvent> faults, List<ProgressTracker> lanes) {
 
     private static final int LABELS = 210;
     private static final int WIDTH = 1_000;
     private static final int LANE = 38;
 
     /// Room for two lines of names: faults lie close to each other.
-    private static final int HEAD = 44;
+    private static final int HEADER_HEIGHT = 44;
 
     private static final int NAME = 13;
 
     /// How long a line of the picture may be, in minutes.
     private static final int[] MINUTES = {1, 2, 3, 5, 10, 15, 30, 60};
 
-    private static final int MOST_LINES = 6;
+    private static final int MAX_LINES = 6;
 
     private static final String STYLE =
             """
@@ -58,43 +59,43 @@ record TimelinePage(String title, long lengthMs, List<Happening> faults, List<La
 
     private long lineMs() {
         for (int minutes : MINUTES) {
-            if (minutes * 60_000L * MOST_LINES >= lengthMs
+            if (minutes * 60_000L * MAX_LINES >= lengthMs
                     && (minutes * 60_000L >= lengthMs || lengthMs > 5 * 60_000L)) {
                 return minutes * 60_000L;
             }
         }
-        return (lengthMs + MOST_LINES - 1) / MOST_LINES;
+        return (lengthMs + MAX_LINES - 1) / MAX_LINES;
     }
 
     private void line(StringBuilder page, long fromMs, long toMs) {
-        int height = HEAD + lanes.size() * LANE + 20;
+        int height = HEADER_HEIGHT + lanes.size() * LANE + 20;
         page.append(
                 "<svg viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"%s\">"
                         .formatted(LABELS + WIDTH + 10, height, text(title)));
         Scale scale = new Scale(fromMs, toMs);
         for (int i = 0; i < faults.size(); i++) {
-            Happening fault = faults.get(i);
+            FaultEvent fault = faults.get(i);
             if (scale.has(fault.fromMs(), fault.toMs())) {
-                String what = fault.what().toLowerCase(Locale.ROOT).replace('_', ' ');
+                String what = fault.description().toLowerCase(Locale.ROOT).replace('_', ' ');
                 page.append("<g><title>%s, %s</title>".formatted(text(what), seconds(fault)))
                         .append(
                                 rectangle(
                                         "during",
                                         scale.x(fault.fromMs()),
-                                        HEAD - 6,
+                                        HEADER_HEIGHT - 6,
                                         scale.width(fault.fromMs(), fault.toMs()),
                                         lanes.size() * LANE + 6))
                         .append(
                                 label(
                                         "fault",
                                         scale.x(fault.fromMs()),
-                                        HEAD - 10 - i % 2 * NAME,
+                                        HEADER_HEIGHT - 10 - i % 2 * NAME,
                                         shortName(what)))
                         .append("</g>");
             }
         }
         for (int i = 0; i < lanes.size(); i++) {
-            int floor = HEAD + (i + 1) * LANE - 4;
+            int floor = HEADER_HEIGHT + (i + 1) * LANE - 4;
             page.append(label("", 0, floor - 6, lanes.get(i).name()));
             page.append(
                     "<line class=\"line\" x1=\"%d\" x2=\"%d\" y1=\"%d\" y2=\"%d\"/>"
@@ -184,7 +185,7 @@ record TimelinePage(String title, long lengthMs, List<Happening> faults, List<La
     private void table(StringBuilder page) {
         Map<String, List<Integer>> kinds = new TreeMap<>();
         for (int i = 0; i < faults.size(); i++) {
-            kinds.computeIfAbsent(faults.get(i).what(), first -> new ArrayList<>()).add(i);
+            kinds.computeIfAbsent(faults.get(i).description(), first -> new ArrayList<>()).add(i);
         }
         page.append("<table><tr><th>fault</th><th>times</th>");
         lanes.forEach(lane -> page.append("<th>").append(text(lane.name())).append("</th>"));
@@ -194,7 +195,7 @@ record TimelinePage(String title, long lengthMs, List<Happening> faults, List<La
                     String what = kind.toLowerCase(Locale.ROOT).replace('_', ' ');
                     page.append("<tr><td>%s (%s)</td>".formatted(text(what), shortName(what)))
                             .append("<td>%d</td>".formatted(its.size()));
-                    for (Lane lane : lanes) {
+                    for (ProgressTracker lane : lanes) {
                         List<Long> longest = new ArrayList<>();
                         its.forEach(fault -> longest.add(longest(lane, fault)));
                         longest.sort(null);
@@ -211,7 +212,7 @@ record TimelinePage(String title, long lengthMs, List<Happening> faults, List<La
     }
 
     /// The longest gap of a lane from the beginning of a fault to that of the next one.
-    private long longest(Lane lane, int fault) {
+    private long longest(ProgressTracker lane, int fault) {
         long from = faults.get(fault).fromMs();
         long to = fault + 1 < faults.size() ? faults.get(fault + 1).fromMs() : Long.MAX_VALUE;
         // A gap begins with the last success, which comes a moment before the fault.
@@ -222,7 +223,7 @@ record TimelinePage(String title, long lengthMs, List<Happening> faults, List<La
                 .orElse(0);
     }
 
-    private static String seconds(Happening fault) {
+    private static String seconds(FaultEvent fault) {
         return seconds(fault.toMs() - fault.fromMs());
     }
 

@@ -10,37 +10,37 @@ import java.util.concurrent.atomic.AtomicLong;
 class TimelineTest {
 
     private final AtomicLong count = new AtomicLong();
-    private final Lane lane = new Lane("a < b", 100, count::get);
+    private final ProgressTracker lane = new ProgressTracker("a < b", 100, count::get);
 
     /// Successes at these times.
     private void succeed(long... times) {
         for (long at : times) {
             count.incrementAndGet();
-            lane.look(at);
+            lane.sample(at);
         }
     }
 
     @Test
     void aGapIsATimeWithoutSuccess() {
         succeed(10, 50, 120);
-        lane.look(400);
+        lane.sample(400);
         succeed(1_120, 1_200);
-        lane.end(5_000);
+        lane.finish(5_000);
         assertThat(lane.gaps())
-                .containsExactly(new Lane.Gap(120, 1_120), new Lane.Gap(1_200, 5_000));
+                .containsExactly(new ProgressTracker.Gap(120, 1_120), new ProgressTracker.Gap(1_200, 5_000));
     }
 
     @Test
     void thePageShowsFaultsAndGapsWhereTheyWere() {
         succeed(10, 60_000, 60_050, 62_550, 62_600);
-        lane.end(62_650);
+        lane.finish(62_650);
         String page =
                 new TimelinePage(
                                 "two faults",
                                 180_000,
                                 List.of(
-                                        new Timeline.Happening("KILL", 60_100, 70_000),
-                                        new Timeline.Happening("LONG_PAUSE", 90_000, 99_000)),
+                                        new FaultTimeline.FaultEvent("KILL", 60_100, 70_000),
+                                        new FaultTimeline.FaultEvent("LONG_PAUSE", 90_000, 99_000)),
                                 List.of(lane))
                         .html();
         assertThat(page)

@@ -20,13 +20,13 @@ import java.util.stream.Collectors;
 @ExtendWith(ClusterPermit.class)
 class TransactionFailoverTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void acknowledgedTransactionsCompleteAfterAFailover() throws Exception {
-        try (ThreeNodes cluster = new ThreeNodes(folder.resolve("cluster"));
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory.resolve("cluster"));
                 Workload sagas = new SagaWorkload(cluster.nodes());
-                Workload seata = new SeataWorkload(folder, cluster.nodes())) {
+                Workload seata = new SeataWorkload(directory, cluster.nodes())) {
             List<Workload> workloads = List.of(sagas, seata);
             workloads.forEach(Workload::start);
             workloads.forEach(Workload::awaitProgress);
@@ -50,9 +50,9 @@ class TransactionFailoverTest {
         private final NodeProcess node;
         private final Map<Integer, String> xids = new ConcurrentHashMap<>();
 
-        SeataWorkload(Path folder, List<NodeProcess> nodes) throws Exception {
+        SeataWorkload(Path directory, List<NodeProcess> nodes) throws Exception {
             node = nodes.getFirst();
-            application = new SeataFixture(folder, false);
+            application = new SeataFixture(directory, false);
             application.start(
                     nodes.stream()
                             .map(each -> "127.0.0.1:" + each.seataPort())

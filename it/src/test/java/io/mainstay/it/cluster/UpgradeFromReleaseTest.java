@@ -3,7 +3,7 @@ package io.mainstay.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.it.Program;
+import io.mainstay.it.CliRunner;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
@@ -39,10 +39,10 @@ class UpgradeFromReleaseTest {
                         : program + "/lib/*";
         String present = JavaProcess.sameClasspath();
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
-        try (ThreeNodes cluster =
-                new ThreeNodes(released, directory, hosts, "cluster.replicas=true")) {
+        try (ThreeNodeCluster cluster =
+                new ThreeNodeCluster(released, directory, hosts, "cluster.replicas=true")) {
             List<NodeProcess> nodes = cluster.nodes();
-            try (Registrar registry = new Registrar("SHOP", nodes);
+            try (RollingDeploymentLoad registry = new RollingDeploymentLoad("SHOP", nodes);
                     CheckedQueue queue =
                             new CheckedQueue(
                                     "orders",
@@ -62,7 +62,7 @@ class UpgradeFromReleaseTest {
                 for (int node = 0; node < nodes.size(); node++) {
                     restart(cluster, queue, workloads, node, present);
                 }
-                Program.Ended finalized = finalizeAt(nodes.getFirst());
+                CliRunner.Result finalized = finalizeAt(nodes.getFirst());
                 assertThat(finalized.exitCode()).as(finalized.toString()).isZero();
                 assertThat(TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body())
                         .containsPattern("\"format\"\\s*:\\s*" + FormatLevel.NEWEST);
@@ -74,10 +74,10 @@ class UpgradeFromReleaseTest {
                     workload.stop();
                     workload.verify();
                 }
-                RollingUpgradeTest.allKnow(nodes, registry.registered());
-                assertThat(registry.complaints()).isEmpty();
-                queue.end();
-                assertThat(queue.noticed).isEmpty();
+                RollingUpgradeTest.awaitRegisteredOnAll(nodes, registry.registered());
+                assertThat(registry.violations()).isEmpty();
+                queue.stopAndDrain();
+                assertThat(queue.violations).isEmpty();
             }
             nodes.getLast().terminate();
             assertThatThrownBy(() -> nodes.getLast().restart(released))
@@ -86,7 +86,7 @@ class UpgradeFromReleaseTest {
     }
 
     private static void restart(
-            ThreeNodes cluster,
+            ThreeNodeCluster cluster,
             CheckedQueue queue,
             List<Workload> workloads,
             int node,
@@ -97,8 +97,8 @@ class UpgradeFromReleaseTest {
         workloads.forEach(Workload::awaitProgress);
     }
 
-    private Program.Ended finalizeAt(NodeProcess node) throws Exception {
-        return new Program(directory)
+    private CliRunner.Result finalizeAt(NodeProcess node) throws Exception {
+        return new CliRunner(directory)
                 .run(Map.of("MAINSTAY_SERVER", node.httpUrl()), "cluster", "finalize");
     }
 }

@@ -52,7 +52,7 @@ class ClientCertificatesTest {
                   predicates: [ Path=/bare ]
             """;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// @param own `null`: it has no certificate
     private static SSLContext tls(@Nullable TestCertificate own, TestCertificate trusted)
@@ -90,12 +90,12 @@ class ClientCertificatesTest {
                         parameters.setSSLParameters(needed);
                     }
                 });
-        server.createContext("/", ClientCertificatesTest::answer);
+        server.createContext("/", ClientCertificatesTest::handle);
         server.start();
         return server;
     }
 
-    private static void answer(HttpExchange exchange) throws IOException {
+    private static void handle(HttpExchange exchange) throws IOException {
         var headers = exchange.getRequestHeaders();
         String heard =
                 ((HttpsExchange) exchange).getSSLSession().getPeerPrincipal().getName()
@@ -118,22 +118,22 @@ class ClientCertificatesTest {
     }
 
     @Test
-    void theOneOfTheClientIsToldAndTheOneOfTheRouteIsShown() throws Exception {
-        TestCertificate ann = TestCertificate.create(folder.resolve("ann"), "EC", "CN=ann,O=Shop");
-        TestCertificate port = TestCertificate.create(folder.resolve("port"), "EC", "CN=port");
-        TestCertificate shop = TestCertificate.create(folder.resolve("shop"), "EC", "CN=shop");
-        TestCertificate service = TestCertificate.create(folder.resolve("service"), "EC", "CN=s");
-        Path shown = Files.createDirectories(folder.resolve("shown"));
+    void clientCertificateIsForwardedAndRouteCertificateIsPresented() throws Exception {
+        TestCertificate ann = TestCertificate.create(directory.resolve("ann"), "EC", "CN=ann,O=Shop");
+        TestCertificate port = TestCertificate.create(directory.resolve("port"), "EC", "CN=port");
+        TestCertificate shop = TestCertificate.create(directory.resolve("shop"), "EC", "CN=shop");
+        TestCertificate service = TestCertificate.create(directory.resolve("service"), "EC", "CN=s");
+        Path shown = Files.createDirectories(directory.resolve("shown"));
         Files.copy(shop.certificate(), shown.resolve("shop.crt"));
         Files.copy(shop.key(), shown.resolve("shop.key"));
         HttpsServer orders = service(tls(service, shop));
-        Path routes = folder.resolve("routes.yml");
+        Path routes = directory.resolve("routes.yml");
         Files.writeString(
                 routes, ROUTES.formatted("https://localhost:" + orders.getAddress().getPort()));
         int listens = ReservedPorts.reserve();
         try (NodeProcess node =
                 NodeProcess.start(
-                        folder.resolve("node"),
+                        directory.resolve("node"),
                         "gateway.port=0",
                         "gateway.config=" + routes,
                         "gateway.service-ca=" + service.certificate(),

@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
 
 class GatewayTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final String ROUTES =
             """
@@ -47,7 +47,7 @@ class GatewayTest {
                     - AddResponseHeader=X-Gateway, ${NAME:mainstay}
             """;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static HttpServer service(String name) throws IOException {
         HttpServer server =
@@ -72,24 +72,24 @@ class GatewayTest {
 
     private static void register(NodeProcess node, String id, int port, String zone)
             throws Exception {
-        TestHttp.Response answer =
+        TestHttp.Response response =
                 TestHttp.call(
                         "PUT",
                         node.httpUrl() + "/api/v1/registry/instances/ORDERS/" + id,
                         "{\"host\":\"localhost\",\"ip\":\"127.0.0.1\",\"port\":%d,\"zone\":\"%s\"}"
                                 .formatted(port, zone));
-        assertThat(answer.status()).as(answer.body()).isLessThan(300);
+        assertThat(response.status()).as(response.body()).isLessThan(300);
     }
 
     private static TestHttp.Response post(String url, String body) throws Exception {
         try (HttpClient client = HttpClient.newHttpClient()) {
-            var answer =
+            var response =
                     client.send(
                             HttpRequest.newBuilder(URI.create(url))
                                     .POST(HttpRequest.BodyPublishers.ofString(body))
                                     .build(),
                             BodyHandlers.ofString());
-            return new TestHttp.Response(answer.statusCode(), "", answer.body());
+            return new TestHttp.Response(response.statusCode(), "", response.body());
         }
     }
 
@@ -101,8 +101,8 @@ class GatewayTest {
         HttpServer two = service("two");
         HttpServer far = service("far");
         try (NodeProcess node =
-                NodeProcess.start(folder, "gateway.port=" + port, "gateway.zone=near")) {
-            assertThat(Conditions.awaitValue("no port without routes", SOON, () -> refused(url)))
+                NodeProcess.start(directory, "gateway.port=" + port, "gateway.zone=near")) {
+            assertThat(Conditions.awaitValue("no port without routes", TIMEOUT, () -> refused(url)))
                     .isTrue();
 
             String imports = node.httpUrl() + "/api/v1/gateway/import?file=gw.yml";
@@ -117,7 +117,7 @@ class GatewayTest {
             assertThat(TestHttp.get(url).body() + TestHttp.get(url).body())
                     .contains("one /orders/42?x=1", "two /orders/42?x=1");
 
-            isTakenBack(node, url);
+            assertRollsBack(node, url);
             assertThat(TestHttp.get(node.httpUrl() + "/metrics").body())
                     .contains("mainstay_gateway_requests_total{status=\"2xx\"}");
 
@@ -133,7 +133,7 @@ class GatewayTest {
             }
             two.stop(0);
             assertThat(TestHttp.get(url).body()).startsWith("far ");
-            isConnectedAhead(node);
+            assertPreconnects(node);
             addsSettingsAndExplainsLocatedRoutes(node);
         } finally {
             one.stop(0);
@@ -156,7 +156,7 @@ class GatewayTest {
     }
 
     /// A change is in the history, and what was before it can be had again.
-    private static void isTakenBack(NodeProcess node, String url) throws Exception {
+    private static void assertRollsBack(NodeProcess node, String url) throws Exception {
         String versions = node.httpUrl() + "/api/v1/gateway/versions";
         Matcher before =
                 Pattern.compile("\"revision\"\\s*:\\s*(\\d+)").matcher(TestHttp.get(versions).body());
@@ -170,9 +170,9 @@ class GatewayTest {
     }
 
     /// A service sees a connection before anybody asks for it.
-    private static void isConnectedAhead(NodeProcess node) throws Exception {
+    private static void assertPreconnects(NodeProcess node) throws Exception {
         try (ServerSocket quiet = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            quiet.setSoTimeout((int) SOON.toMillis());
+            quiet.setSoTimeout((int) TIMEOUT.toMillis());
             TestHttp.Response made =
                     TestHttp.call(
                             "PUT",
@@ -196,15 +196,15 @@ class GatewayTest {
     }
 
     @Test
-    void theFileOfTheConfigurationIsReadAgainWhenItChanges() throws Exception {
+    void configuredRouteFileIsReloadedWhenItChanges() throws Exception {
         int port = ReservedPorts.reserve();
-        Path file = folder.resolve("routes.yml");
+        Path file = directory.resolve("routes.yml");
         HttpServer service = service("one");
         String target = "http://127.0.0.1:" + service.getAddress().getPort();
         Files.writeString(file, ROUTES.replace("lb://orders", target));
         try (NodeProcess node =
                 NodeProcess.start(
-                        folder.resolve("node"), "gateway.port=" + port, "gateway.config=" + file)) {
+                        directory.resolve("node"), "gateway.port=" + port, "gateway.config=" + file)) {
             String url = "http://127.0.0.1:" + port;
             assertThat(TestHttp.get(url + "/api/orders/1").body()).isEqualTo("one /orders/1");
             Files.writeString(file, "spring.cloud.gateway.routes: [{id: a, uri: nowhere}]");
@@ -213,16 +213,16 @@ class GatewayTest {
                     ROUTES.replace("lb://orders", target).replace("/api/orders", "/api/items"));
             Conditions.await(
                     "the changed file",
-                    SOON,
+                    TIMEOUT,
                     () -> TestHttp.get(url + "/api/items/1").body().equals("one /items/1"));
             assertThat(TestHttp.get(url + "/api/orders/1").status()).isEqualTo(404);
             assertThat(node.process().isAlive()).isTrue();
 
-            Files.writeString(folder.resolve("routes-live.yml"), "a: b");
+            Files.writeString(directory.resolve("routes-live.yml"), "a: b");
             Files.writeString(file, "spring.profiles.active: live\n" + ROUTES);
             Conditions.await(
                     "the rejection of a file whose profile has a file, too",
-                    SOON,
+                    TIMEOUT,
                     () -> node.process().log().contains("routes-live.yml"));
             assertThat(TestHttp.get(url + "/api/items/1").status()).isEqualTo(200);
         } finally {

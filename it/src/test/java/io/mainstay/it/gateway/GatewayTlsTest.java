@@ -31,12 +31,12 @@ import javax.net.ssl.X509TrustManager;
 /// Many names on one port, each with its certificate, and one that is replaced while clients are there.
 class GatewayTlsTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// The test looks at certificates itself.
-    private static final class Anybody implements X509TrustManager {
+    private static final class TrustAllManager implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {
             throw new IllegalStateException("no server asks here");
@@ -55,7 +55,7 @@ class GatewayTlsTest {
 
     private static SSLSocket connect(int port, String name) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {new Anybody()}, new SecureRandom());
+        context.init(null, new TrustManager[] {new TrustAllManager()}, new SecureRandom());
         SSLSocket socket =
                 (SSLSocket)
                         context.getSocketFactory()
@@ -88,27 +88,27 @@ class GatewayTlsTest {
     }
 
     @Test
-    void eachNameHasItsCertificateAndANewOneIsTakenWhileTheNodeRuns() throws Exception {
-        Path certificates = Files.createDirectories(folder.resolve("certificates"));
+    void eachNameHasItsCertificateAndANewOneIsLoadedAtRunTime() throws Exception {
+        Path certificates = Files.createDirectories(directory.resolve("certificates"));
         TestCertificate shop =
-                TestCertificate.create(folder.resolve("1"), "EC", "CN=shop", "shop.example");
+                TestCertificate.create(directory.resolve("1"), "EC", "CN=shop", "shop.example");
         TestCertificate all =
-                TestCertificate.create(folder.resolve("2"), "RSA", "CN=all", "*.bank.example");
+                TestCertificate.create(directory.resolve("2"), "RSA", "CN=all", "*.bank.example");
         TestCertificate next =
-                TestCertificate.create(folder.resolve("3"), "EC", "CN=next", "shop.example");
+                TestCertificate.create(directory.resolve("3"), "EC", "CN=next", "shop.example");
         Files.copy(all.certificate(), certificates.resolve("a.crt"));
         Files.copy(all.key(), certificates.resolve("a.key"));
         Path own = Files.createDirectories(certificates.resolve("shop.example"));
         Files.copy(shop.certificate(), own.resolve("fullchain.pem"));
         Files.copy(shop.key(), own.resolve("privkey.pem"));
-        Path routes = folder.resolve("routes.yml");
+        Path routes = directory.resolve("routes.yml");
         Files.writeString(
                 routes,
                 "spring.cloud.gateway.routes: [{id: a, uri: 'no://op', filters: [Respond=200]}]");
         int port = ReservedPorts.reserve();
         try (NodeProcess node =
                 NodeProcess.start(
-                        folder.resolve("node"),
+                        directory.resolve("node"),
                         "gateway.port=0",
                         "gateway-tls.port=" + port,
                         "gateway.config=" + routes,
@@ -123,7 +123,7 @@ class GatewayTlsTest {
                 replace(next.certificate(), own.resolve("fullchain.pem"));
                 Conditions.await(
                         "the new certificate",
-                        SOON,
+                        TIMEOUT,
                         () -> subject(port, "shop.example").equals("CN=next"));
                 assertThat(get(open)).isEqualTo("HTTP/1.1 200");
             }

@@ -36,14 +36,14 @@ import java.util.Set;
 /// Committed offsets as consumers, lag monitors and the admin API read them.
 class CommittedOffsetsTest {
 
-    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void offsetsAreReadableAsATopicAndSurviveRejectedCommits() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder);
+        try (NodeProcess node = NodeProcess.start(directory);
                 Admin admin = Admin.create(KafkaClientsTest.client(node))) {
             assertThat(status(node, "GET", "groups/billing"))
                     .as("before any client has asked for a coordinator")
@@ -56,14 +56,14 @@ class CommittedOffsetsTest {
         }
         try (NodeProcess full =
                         NodeProcess.start(
-                                folder,
-                                "disk.watermark-bytes=" + 2 * folder.toFile().getTotalSpace());
+                                directory,
+                                "disk.watermark-bytes=" + 2 * directory.toFile().getTotalSpace());
                 KafkaConsumer<String, String> writer =
                         KafkaClientsTest.consumer(full, "group.id", "billing");
                 KafkaConsumer<String, String> reader =
                         KafkaClientsTest.consumer(full, "group.id", "billing")) {
             for (int round = 0; round < 10; round++) {
-                assertThat(reader.committed(Set.of(PARTITION), SOON).get(PARTITION).offset())
+                assertThat(reader.committed(Set.of(PARTITION), TIMEOUT).get(PARTITION).offset())
                         .isEqualTo(1_000);
                 assertThatThrownBy(() -> writer.commitSync(offset(2_000), Duration.ofMillis(300)))
                         .isInstanceOf(TimeoutException.class);
@@ -81,7 +81,7 @@ class CommittedOffsetsTest {
                         KafkaClientsTest.consumer(node, "group.id", "billing");
                 KafkaProducer<String, String> producer =
                         KafkaClientsTest.producer(node, "transactional.id", "billing")) {
-            consumer.commitSync(offset(10), SOON);
+            consumer.commitSync(offset(10), TIMEOUT);
             ConsumerGroupMetadata group = consumer.groupMetadata();
             producer.initTransactions();
             producer.beginTransaction();
@@ -113,7 +113,7 @@ class CommittedOffsetsTest {
                             .toList());
             Conditions.await(
                     "the last commit",
-                    SOON,
+                    TIMEOUT,
                     () -> {
                         for (var record : monitor.poll(Duration.ofMillis(100))) {
                             var parsed =
@@ -136,7 +136,7 @@ class CommittedOffsetsTest {
             return http.send(
                             HttpRequest.newBuilder(uri)
                                     .method(method, HttpRequest.BodyPublishers.noBody())
-                                    .timeout(SOON)
+                                    .timeout(TIMEOUT)
                                     .build(),
                             HttpResponse.BodyHandlers.discarding())
                     .statusCode();

@@ -44,9 +44,9 @@ class FetchSessionsTest {
     /// Longer than anything takes: whoever waits for it fails.
     private static final int LONG_MS = 100_000;
 
-    private static final Duration SOON = Duration.ofSeconds(1);
+    private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
     private static KafkaProducer<String, String> producer;
     private String topic = "";
@@ -55,7 +55,7 @@ class FetchSessionsTest {
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(folder);
+        node = NodeProcess.start(directory);
         producer = KafkaClientsTest.producer(node);
     }
 
@@ -73,7 +73,7 @@ class FetchSessionsTest {
         }
         client = new RawKafkaClient(node);
         FetchResponseData opened =
-                ask(
+                fetch(
                         new FetchRequestData().setSessionEpoch(0),
                         0,
                         IntStream.range(0, PARTITIONS).mapToObj(i -> partition(i, 0)).toList());
@@ -99,7 +99,7 @@ class FetchSessionsTest {
         to.send(request.setReplicaId(-1).setMaxWaitMs(waitMs).setMinBytes(1), VERSION);
     }
 
-    private FetchResponseData ask(
+    private FetchResponseData fetch(
             FetchRequestData request, int waitMs, List<FetchPartition> partitions)
             throws IOException {
         request.setTopics(
@@ -107,15 +107,15 @@ class FetchSessionsTest {
                         ? List.of()
                         : List.of(new FetchTopic().setTopic(topic).setPartitions(partitions)));
         send(request, waitMs, client);
-        return client.answer(FetchResponse.class).data();
+        return client.receive(FetchResponse.class).data();
     }
 
     private FetchRequestData next(int number) {
         return new FetchRequestData().setSessionId(session).setSessionEpoch(number);
     }
 
-    private static List<PartitionData> partitionsOf(FetchResponseData answer) {
-        return answer.responses().stream().flatMap(topic -> topic.partitions().stream()).toList();
+    private static List<PartitionData> partitionsOf(FetchResponseData response) {
+        return response.responses().stream().flatMap(topic -> topic.partitions().stream()).toList();
     }
 
     private long publish(int partition) throws Exception {
@@ -123,23 +123,23 @@ class FetchSessionsTest {
     }
 
     @Test
-    void onlyWhatChangedIsTold() throws Exception {
-        assertThat(ask(next(1), 0, List.of()).responses()).isEmpty();
+    void onlyChangedPartitionsAreReturned() throws Exception {
+        assertThat(fetch(next(1), 0, List.of()).responses()).isEmpty();
         send(next(2).setTopics(List.of()), LONG_MS, client);
         long offset = publish(7);
-        PartitionData told = partitionsOf(client.answer(FetchResponse.class).data()).getFirst();
-        assertThat(told.partitionIndex()).isEqualTo(7);
-        assertThat(told.highWatermark()).isEqualTo(offset + 1);
-        assertThat(FetchResponse.recordsSize(told)).isPositive();
+        PartitionData returned = partitionsOf(client.receive(FetchResponse.class).data()).getFirst();
+        assertThat(returned.partitionIndex()).isEqualTo(7);
+        assertThat(returned.highWatermark()).isEqualTo(offset + 1);
+        assertThat(FetchResponse.recordsSize(returned)).isPositive();
         // Whoever does not go on gets it again.
-        assertThat(partitionsOf(ask(next(3), LONG_MS, List.of())))
+        assertThat(partitionsOf(fetch(next(3), LONG_MS, List.of())))
                 .extracting(PartitionData::partitionIndex)
                 .containsExactly(7);
-        assertThat(ask(next(4), 0, List.of(partition(7, offset + 1))).responses()).isEmpty();
+        assertThat(fetch(next(4), 0, List.of(partition(7, offset + 1))).responses()).isEmpty();
         // The second time a watch is there already.
         send(next(5).setTopics(List.of()), LONG_MS, client);
         publish(7);
-        assertThat(partitionsOf(client.answer(FetchResponse.class).data()))
+        assertThat(partitionsOf(client.receive(FetchResponse.class).data()))
                 .extracting(PartitionData::partitionIndex)
                 .containsExactly(7);
     }
@@ -152,21 +152,21 @@ class FetchSessionsTest {
                                         new ForgottenTopic()
                                                 .setTopic(topic)
                                                 .setPartitions(List.of(8))));
-        assertThat(ask(without, 0, List.of()).responses()).isEmpty();
+        assertThat(fetch(without, 0, List.of()).responses()).isEmpty();
         publish(8);
-        assertThat(ask(next(2), 0, List.of()).responses()).isEmpty();
-        assertThat(partitionsOf(ask(next(3), LONG_MS, List.of(partition(8, 0))))).hasSize(1);
+        assertThat(fetch(next(2), 0, List.of()).responses()).isEmpty();
+        assertThat(partitionsOf(fetch(next(3), LONG_MS, List.of(partition(8, 0))))).hasSize(1);
     }
 
     @Test
-    void aSessionThatIsNotKnownIsRefused() throws Exception {
-        assertThat(ask(next(2), 0, List.of()).errorCode())
+    void unknownSessionIsRejected() throws Exception {
+        assertThat(fetch(next(2), 0, List.of()).errorCode())
                 .isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH.code());
         session++;
-        assertThat(ask(next(1), 0, List.of()).errorCode())
+        assertThat(fetch(next(1), 0, List.of()).errorCode())
                 .isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND.code());
         FetchResponseData whole =
-                ask(new FetchRequestData().setSessionEpoch(-1), 0, List.of(partition(9, 0)));
+                fetch(new FetchRequestData().setSessionEpoch(-1), 0, List.of(partition(9, 0)));
         assertThat(whole.sessionId()).isZero();
         assertThat(partitionsOf(whole)).hasSize(1);
     }
@@ -190,7 +190,7 @@ class FetchSessionsTest {
                     producer.send(new ProducerRecord<>(topic, partition, "", value));
                 }
                 for (ConsumerRecord<String, String> record :
-                        consumer.poll(i < records / 10 ? Duration.ZERO : SOON)) {
+                        consumer.poll(i < records / 10 ? Duration.ZERO : SHORT_WAIT)) {
                     assertThat(record.value())
                             .isEqualTo("" + next.merge(record.partition(), 1, Integer::sum));
                     read++;

@@ -2,7 +2,7 @@ package io.mainstay.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Examples;
+import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
@@ -45,7 +45,7 @@ import java.util.Objects;
 @Timeout(1_200)
 class FromKafkaGuideTest {
 
-    private static final Duration LONG = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final TopicPartition ORDERS_0 = new TopicPartition("orders", 0);
     private static final TopicPartition ORDERS_1 = new TopicPartition("orders", 1);
     private static final TopicPartition FILES = new TopicPartition("files", 0);
@@ -60,7 +60,7 @@ class FromKafkaGuideTest {
                     "files", Map.of("max.message.bytes", "104857600"),
                     "customers", Map.of("cleanup.policy", "compact"));
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// What a copy keeps of a record.
     private record Copy(
@@ -78,8 +78,8 @@ class FromKafkaGuideTest {
 
     @Test
     void anApplicationContinuesOnTheNodeWhereItStoppedOnKafka() throws Exception {
-        try (KafkaProcess kafka = KafkaProcess.start(folder.resolve("kafka"));
-                NodeProcess node = NodeProcess.start(folder.resolve("node"));
+        try (KafkaProcess kafka = KafkaProcess.start(directory.resolve("kafka"));
+                NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 Admin oldAdmin = Admin.create(client(kafka.bootstrapServers()));
                 Admin newAdmin = Admin.create(KafkaClientsTest.client(node))) {
             String before = kafka.bootstrapServers();
@@ -154,10 +154,10 @@ class FromKafkaGuideTest {
     }
 
     private JavaProcess mirrorMaker(String before, String after) throws IOException {
-        Path root = Examples.kafkaConnect().toAbsolutePath().resolve("../../..").normalize();
+        Path root = ExamplePaths.kafkaConnect().toAbsolutePath().resolve("../../..").normalize();
         String guide = Files.readString(root.resolve("docs/guides/from-kafka.md"));
         int begin = guide.indexOf("```properties") + "```properties".length();
-        Path file = folder.resolve("mm2.properties");
+        Path file = directory.resolve("mm2.properties");
         Files.writeString(
                 file,
                 guide.substring(begin, guide.indexOf("```", begin))
@@ -172,15 +172,15 @@ class FromKafkaGuideTest {
                                 "-XX:+UseSerialGC",
                                 NodeProcess.C1_ONLY_FLAG,
                                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"),
-                        Examples.kafkaConnect().resolve("lib") + "/*",
+                        ExamplePaths.kafkaConnect().resolve("lib") + "/*",
                         "org.apache.kafka.connect.mirror.MirrorMaker",
                         List.of(file.toString()),
-                        folder.resolve("mirror-maker.log")));
+                        directory.resolve("mirror-maker.log")));
     }
 
     private static void await(JavaProcess mirror, String what, Conditions.Condition condition) {
         try {
-            Conditions.await(what, LONG, condition);
+            Conditions.await(what, TIMEOUT, condition);
         } catch (AssertionError e) {
             throw new AssertionError(what + "; MirrorMaker's log: " + mirror.log(), e);
         }
@@ -255,7 +255,7 @@ class FromKafkaGuideTest {
         List<ConsumerRecord<String, String>> all = new ArrayList<>();
         Conditions.await(
                 "the end of " + partitions,
-                LONG,
+                TIMEOUT,
                 () -> {
                     consumer.poll(Duration.ofMillis(200)).forEach(all::add);
                     return consumer.assignment().containsAll(partitions)

@@ -49,12 +49,12 @@ class KafkaAclsTest {
 
     private static final String PASSWORD = "a long secret";
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
 
     @BeforeAll
     static void start() throws Exception {
-        node = NodeProcess.start(folder);
+        node = NodeProcess.start(directory);
         KafkaUsersTest.add(node, "root", "ADMIN");
         KafkaUsersTest.add(node, "shop", "SERVICE");
         KafkaUsersTest.add(node, "bank", "SERVICE");
@@ -102,7 +102,7 @@ class KafkaAclsTest {
     }
 
     @Test
-    void whatAnAclIsAboutIsClosedToAllButThoseWhoAreNamed() throws Exception {
+    void resourceWithAnAclIsDeniedToUnlistedUsers() throws Exception {
         try (Admin root = Admin.create(as("root"));
                 KafkaProducer<String, String> shop = producer("shop");
                 KafkaProducer<String, String> bank = producer("bank")) {
@@ -239,7 +239,7 @@ class KafkaAclsTest {
     }
 
     @Test
-    void whatWouldHaveNoEffectIsRefused() throws Exception {
+    void ineffectiveAclsAreRejected() throws Exception {
         try (Admin root = Admin.create(as("root"))) {
             AclBinding ofCluster =
                     new AclBinding(

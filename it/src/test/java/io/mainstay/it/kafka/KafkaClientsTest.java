@@ -53,14 +53,14 @@ import java.util.concurrent.TimeUnit;
 /// Kafka's Java client of today: producers, consumers of both protocols, and its admin client.
 class KafkaClientsTest {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(folder);
+        node = NodeProcess.start(directory);
     }
 
     @AfterAll
@@ -105,7 +105,7 @@ class KafkaClientsTest {
     private static List<ConsumerRecord<String, String>> poll(
             KafkaConsumer<String, String> consumer, int count) {
         List<ConsumerRecord<String, String>> found = new ArrayList<>();
-        long deadline = System.nanoTime() + SOON.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (found.size() < count && System.nanoTime() < deadline) {
             consumer.poll(Duration.ofMillis(200)).forEach(found::add);
         }
@@ -115,7 +115,7 @@ class KafkaClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
-    void whatIsSentIsReadInOrder(String compression) throws Exception {
+    void recordsAreReadInOrder(String compression) throws Exception {
         String topic = "order-" + compression;
 
         List<Long> offsets = send(topic, 500, "compression.type", compression);
@@ -157,7 +157,7 @@ class KafkaClientsTest {
         Map<String, String> newest = new HashMap<>();
         Conditions.await(
                 "that older records are gone",
-                SOON,
+                TIMEOUT,
                 () -> {
                     newest.clear();
                     int found = 0;
@@ -187,7 +187,7 @@ class KafkaClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
-    void aGroupSharesPartitionsAndGoesOnWhereItWas(String protocol) throws Exception {
+    void groupSharesPartitionsAndResumesFromItsOffsets(String protocol) throws Exception {
         String topic = "shared-" + protocol;
         try (Admin admin = Admin.create(client(node))) {
             admin.createTopics(List.of(new NewTopic(topic, 4, (short) 1))).all().get();
@@ -206,7 +206,7 @@ class KafkaClientsTest {
             one.subscribe(List.of(topic));
             other.subscribe(List.of(topic));
             int found = 0;
-            long deadline = System.nanoTime() + SOON.toNanos();
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
             while ((found < 40 || one.assignment().size() != 2 || other.assignment().size() != 2)
                     && System.nanoTime() < deadline) {
                 found += one.poll(Duration.ofMillis(100)).count();
@@ -219,7 +219,7 @@ class KafkaClientsTest {
     }
 
     @Test
-    void theAdminClientMakesChangesAndDeletesTopics() throws Exception {
+    void adminClientCreatesAltersAndDeletesTopics() throws Exception {
         try (Admin admin = Admin.create(client(node))) {
             NewTopic wish = new NewTopic("managed", 2, (short) 1);
             admin.createTopics(List.of(wish.configs(Map.of("retention.ms", "60000")))).all().get();
@@ -256,7 +256,7 @@ class KafkaClientsTest {
     }
 
     @Test
-    void offsetsAreFoundByTimeAndRecordsGoBeforeTheirTime() throws Exception {
+    void offsetsAreFoundByTimeAndRecordsCanBeDeleted() throws Exception {
         TopicPartition partition = new TopicPartition("times", 0);
         // Recent, or retention would delete the records during the test.
         long start = System.currentTimeMillis() - 60_000;
@@ -293,7 +293,7 @@ class KafkaClientsTest {
     }
 
     @Test
-    void toolsSeeWhereTopicsLieAndMoveNothing() throws Exception {
+    void toolsSeeReplicaAssignmentsAndMoveNothing() throws Exception {
         send("placed", 5);
         TopicPartition partition = new TopicPartition("placed", 0);
         try (Admin admin = Admin.create(client(node))) {
@@ -321,8 +321,8 @@ class KafkaClientsTest {
                     .hasMessageContaining("mainstay cluster replace");
             move(admin, partition, 1);
             // What 'kafka-reassign-partitions.sh --verify' does at its end.
-            takeBack(admin, ConfigResource.Type.BROKER, "1", "leader.replication.throttled.rate");
-            takeBack(
+            deleteSetting(admin, ConfigResource.Type.BROKER, "1", "leader.replication.throttled.rate");
+            deleteSetting(
                     admin,
                     ConfigResource.Type.TOPIC,
                     "placed",
@@ -330,7 +330,7 @@ class KafkaClientsTest {
         }
     }
 
-    private static void takeBack(Admin admin, ConfigResource.Type type, String name, String setting)
+    private static void deleteSetting(Admin admin, ConfigResource.Type type, String name, String setting)
             throws Exception {
         AlterConfigOp gone =
                 new AlterConfigOp(new ConfigEntry(setting, ""), AlterConfigOp.OpType.DELETE);

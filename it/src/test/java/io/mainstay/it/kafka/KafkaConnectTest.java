@@ -2,7 +2,7 @@ package io.mainstay.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Examples;
+import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
@@ -29,18 +29,18 @@ import java.util.stream.IntStream;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class KafkaConnectTest {
 
-    private static final Duration SOON = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int LINES = 300;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void linesOfAFileComeInOrderAndOnceThroughAKillOfTheNode() throws Exception {
-        Path in = folder.resolve("in.txt");
-        Path out = folder.resolve("out.txt");
+        Path in = directory.resolve("in.txt");
+        Path out = directory.resolve("out.txt");
         Files.write(in, lines(0));
         int port = ReservedPorts.reserve();
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 HttpClient http = HttpClient.newHttpClient();
                 JavaProcess worker = worker(node, port)) {
             connect(http, port, "source", "Source", "topic", in);
@@ -59,13 +59,13 @@ class KafkaConnectTest {
     }
 
     private JavaProcess worker(NodeProcess node, int port) throws IOException {
-        Path program = Examples.kafkaConnect();
+        Path program = ExamplePaths.kafkaConnect();
         String usual =
                 Files.readString(program.resolveSibling("src/main/connect/worker.properties"));
         String settings =
                 usual.replace(":9092", ":" + node.kafkaPort()).replace(":8083", ":" + port);
         // The node may be away for longer than the usual ten seconds where much else runs.
-        Path file = folder.resolve("worker.properties");
+        Path file = directory.resolve("worker.properties");
         Files.writeString(file, settings + "session.timeout.ms=60000\n");
         return JavaProcess.start(
                 new JavaProcess.Command(
@@ -75,7 +75,7 @@ class KafkaConnectTest {
                         JavaProcess.classpathOf(program),
                         "org.apache.kafka.connect.cli.ConnectDistributed",
                         List.of(file.toString()),
-                        folder.resolve("worker.log")));
+                        directory.resolve("worker.log")));
     }
 
     private static void connect(
@@ -96,7 +96,7 @@ class KafkaConnectTest {
                         .build();
         Conditions.await(
                 "the worker to take " + name,
-                SOON,
+                TIMEOUT,
                 () -> {
                     try {
                         return http.send(request, BodyHandlers.ofString()).statusCode() / 100 == 2;
@@ -110,7 +110,7 @@ class KafkaConnectTest {
         try {
             Conditions.await(
                     "all lines to arrive",
-                    SOON,
+                    TIMEOUT,
                     () -> Files.exists(out) && Files.size(out) >= Files.size(in));
         } catch (AssertionError e) {
             throw new AssertionError(worker.log(), e);

@@ -35,13 +35,13 @@ class KafkaDescriptionsTest {
 
     private static final Duration DEADLINE = Duration.ofMinutes(1);
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
     private static Admin admin;
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(folder, "kafka.partitions=3");
+        node = NodeProcess.start(directory, "kafka.partitions=3");
         admin = Admin.create(KafkaClientsTest.client(node));
     }
 

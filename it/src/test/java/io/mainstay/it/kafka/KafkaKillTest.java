@@ -31,14 +31,14 @@ class KafkaKillTest {
     private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 30 : 2;
     private static final int PARTITIONS = 3;
     private static final String TOPIC = "survivors";
-    private static final Duration SOON = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void everyAcknowledgedRecordIsAtItsOffsetOnce() throws Exception {
         Map<String, Long> acknowledged = new ConcurrentHashMap<>();
-        try (NodeProcess node = NodeProcess.start(folder)) {
+        try (NodeProcess node = NodeProcess.start(directory)) {
             try (Admin admin = Admin.create(KafkaClientsTest.client(node))) {
                 admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1))).all().get();
             }
@@ -47,12 +47,12 @@ class KafkaKillTest {
             for (int round = 0; round < ROUNDS; round++) {
                 int enough = acknowledged.size() + 500;
                 Conditions.await(
-                        "records in round " + round, SOON, () -> acknowledged.size() >= enough);
+                        "records in round " + round, TIMEOUT, () -> acknowledged.size() >= enough);
                 node.kill();
                 node.restart();
             }
             int enough = acknowledged.size() + 100;
-            Conditions.await("records at the end", SOON, () -> acknowledged.size() >= enough);
+            Conditions.await("records at the end", TIMEOUT, () -> acknowledged.size() >= enough);
             ending.set(true);
             sender.join();
 

@@ -3,7 +3,7 @@ package io.mainstay.it.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.it.cluster.ThreeNodes;
+import io.mainstay.it.cluster.ThreeNodeCluster;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.FaultProxy;
 import io.mainstay.testkit.ReservedPorts;
@@ -52,23 +52,23 @@ import java.util.stream.Collectors;
 @Timeout(600)
 class KafkaListenersTest {
 
-    private static final Duration LONG = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String PASSWORD = "a long secret";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     /// The proxies stand for Docker's port mapping: clients must never be sent past them.
     @Test
     void eachListenerHasItsOwnAddressAndSecurity() throws Exception {
         TestCertificate certificate =
-                TestCertificate.create(folder.resolve("tls"), "EC", "CN=node", "localhost");
+                TestCertificate.create(directory.resolve("tls"), "EC", "CN=node", "localhost");
         int inside = ReservedPorts.reserve();
         int outside = ReservedPorts.reserve();
         try (FaultProxy mappedInside = FaultProxy.open(inside);
                 FaultProxy mappedOutside = FaultProxy.open(outside);
                 NodeProcess node =
                         NodeProcess.start(
-                                folder.resolve("node"),
+                                directory.resolve("node"),
                                 "kafka.listeners=INSIDE://:%d,OUTSIDE://127.0.0.1:%d"
                                         .formatted(inside, outside),
                                 "kafka.advertised-listeners=INSIDE://127.0.0.1:%d,OUTSIDE://localhost:%d"
@@ -120,14 +120,14 @@ class KafkaListenersTest {
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void aClientGetsTheSameListenerOfEveryNode() throws Exception {
-        try (ThreeNodes cluster =
-                new ThreeNodes(
-                        folder,
+        try (ThreeNodeCluster cluster =
+                new ThreeNodeCluster(
+                        directory,
                         "kafka.listeners=PLAINTEXT://:0",
                         "kafka.advertised-listeners=PLAINTEXT://localhost")) {
             Set<String> named = new HashSet<>();
             for (String name : List.of("one", "two", "three")) {
-                named.add(readyAddress(folder.resolve(name), "kafka.plaintext"));
+                named.add(readyAddress(directory.resolve(name), "kafka.plaintext"));
             }
             Set<String> standard =
                     cluster.nodes().stream()
@@ -137,7 +137,7 @@ class KafkaListenersTest {
             for (Set<String> listener : List.of(named, standard)) {
                 for (String address : listener) {
                     Map<String, Object> client = Map.of("bootstrap.servers", address);
-                    Conditions.await("three brokers", LONG, () -> brokers(client).size() == 3);
+                    Conditions.await("three brokers", TIMEOUT, () -> brokers(client).size() == 3);
                     assertThat(brokers(client)).isEqualTo(listener);
                 }
             }
@@ -202,7 +202,7 @@ class KafkaListenersTest {
             consumer.subscribe(List.of(topic));
             Conditions.await(
                     "a record",
-                    LONG,
+                    TIMEOUT,
                     () -> {
                         consumer.poll(Duration.ofMillis(200))
                                 .forEach(one -> values.add(one.value()));

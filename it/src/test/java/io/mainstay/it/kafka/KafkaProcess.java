@@ -1,6 +1,6 @@
 package io.mainstay.it.kafka;
 
-import io.mainstay.it.Examples;
+import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
@@ -97,7 +97,7 @@ public final class KafkaProcess implements AutoCloseable {
                                 "-Djava.net.preferIPv4Stack=true",
                                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
                                 "-Dorg.slf4j.simpleLogger.log.kafka.server.KafkaRaftServer=info"),
-                        Examples.kafkaPeer().resolve("lib") + "/*",
+                        ExamplePaths.kafkaPeer().resolve("lib") + "/*",
                         main,
                         arguments,
                         home.resolve("kafka.log")));

@@ -35,14 +35,14 @@ import java.util.Map;
 class KafkaQuotasTest {
 
     private static final int RATE = 100_000;
-    private static final Duration LONG = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(folder);
+        node = NodeProcess.start(directory);
     }
 
     @AfterAll
@@ -69,7 +69,7 @@ class KafkaQuotasTest {
     }
 
     /// The longest time that a client was told to wait, in milliseconds.
-    static double told(Map<MetricName, ? extends Metric> metrics, String name) {
+    static double maxThrottleMs(Map<MetricName, ? extends Metric> metrics, String name) {
         return metrics.entrySet().stream()
                 .filter(each -> each.getKey().name().equals(name))
                 .mapToDouble(each -> (Double) each.getValue().metricValue())
@@ -78,25 +78,25 @@ class KafkaQuotasTest {
     }
 
     @Test
-    void whoSendsMoreThanItsQuotaWaits() throws Exception {
+    void producerOverItsQuotaIsThrottled() throws Exception {
         try (Admin admin = Admin.create(KafkaClientsTest.client(node))) {
             set(admin, of(null, "greedy"), "producer_byte_rate", (double) RATE);
 
-            sendUntilToldToWait("greedy");
+            sendUntilThrottled("greedy");
             assertThat(send("modest", 12)).isZero();
         }
     }
 
     /// Ten seconds' worth may come at once; what is sent slower than the quota is no reason to wait.
-    private static void sendUntilToldToWait(String client) {
+    private static void sendUntilThrottled(String client) {
         try (KafkaProducer<String, String> producer =
                 KafkaClientsTest.producer(node, "client.id", client)) {
             Conditions.await(
                     "a pause for " + client,
-                    LONG,
+                    TIMEOUT,
                     () -> {
                         producer.send(new ProducerRecord<>("sent", "x".repeat(RATE))).get();
-                        return told(producer.metrics(), "produce-throttle-time-max") > 500;
+                        return maxThrottleMs(producer.metrics(), "produce-throttle-time-max") > 500;
                     });
         }
     }
@@ -107,12 +107,12 @@ class KafkaQuotasTest {
             for (int i = 0; i < records; i++) {
                 producer.send(new ProducerRecord<>("sent", "x".repeat(RATE))).get();
             }
-            return told(producer.metrics(), "produce-throttle-time-max");
+            return maxThrottleMs(producer.metrics(), "produce-throttle-time-max");
         }
     }
 
     @Test
-    void whoReadsMoreThanItsQuotaWaitsAndHasAllInTheEnd() throws Exception {
+    void consumerOverItsQuotaIsThrottledAndGetsAllRecords() throws Exception {
         try (Admin admin = Admin.create(KafkaClientsTest.client(node));
                 KafkaProducer<String, String> producer = KafkaClientsTest.producer(node);
                 KafkaConsumer<String, String> consumer =
@@ -130,19 +130,19 @@ class KafkaQuotasTest {
             // What is read slower than the quota is no reason to wait: it reads all of it again.
             Conditions.await(
                     "a pause for the reader",
-                    LONG,
+                    TIMEOUT,
                     () -> {
                         if (consumer.poll(Duration.ofMillis(200)).isEmpty()) {
                             consumer.seekToBeginning(consumer.assignment());
                         }
-                        return told(consumer.metrics(), "fetch-throttle-time-max") > 500;
+                        return maxThrottleMs(consumer.metrics(), "fetch-throttle-time-max") > 500;
                     });
             set(admin, of("ANONYMOUS", null), "consumer_byte_rate", null);
         }
     }
 
     @Test
-    void anAdminSeesAndRemovesThem() throws Exception {
+    void adminListsAndRemovesQuotas() throws Exception {
         try (Admin admin = Admin.create(KafkaClientsTest.client(node))) {
             ClientQuotaEntity others = of("ann", null);
             set(admin, others, "request_percentage", 12.5);

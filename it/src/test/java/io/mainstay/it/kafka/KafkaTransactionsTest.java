@@ -42,14 +42,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// Transactions of Kafka's Java client: what is committed is seen whole, what is not is never seen by who reads committed records.
 class KafkaTransactionsTest {
 
-    private static final Duration SOON = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(folder);
+        node = NodeProcess.start(directory);
     }
 
     @AfterAll
@@ -96,7 +96,7 @@ class KafkaTransactionsTest {
     }
 
     @Test
-    void onlyWhatIsCommittedIsSeen() throws Exception {
+    void onlyCommittedRecordsAreVisible() throws Exception {
         topics("ledger");
         try (KafkaProducer<String, String> producer = producer("book-keeper")) {
             producer.beginTransaction();
@@ -117,7 +117,7 @@ class KafkaTransactionsTest {
     }
 
     @Test
-    void anAdminSeesWhoHasATransactionOpenAndWhere() throws Exception {
+    void adminListsOpenTransactionsAndTheirPartitions() throws Exception {
         topics("seen");
         try (KafkaProducer<String, String> producer = producer("billing-7");
                 Admin admin = Admin.create(KafkaClientsTest.client(node))) {
@@ -165,7 +165,7 @@ class KafkaTransactionsTest {
     }
 
     @Test
-    void anAdminEndsWhatWasLeftOpenInAPartitionAndNothingElse() throws Exception {
+    void adminAbortsOnlyHangingTransactions() throws Exception {
         topics("left");
         TopicPartition partition = new TopicPartition("left", 0);
         try (KafkaProducer<String, String> producer = producer("leaver");
@@ -188,7 +188,7 @@ class KafkaTransactionsTest {
     }
 
     @Test
-    void whoBeginsUnderANameEndsWhoHadIt() throws Exception {
+    void newProducerFencesTheOldOneWithTheSameId() throws Exception {
         topics("fenced");
         try (KafkaProducer<String, String> old = producer("heir")) {
             old.beginTransaction();
@@ -207,7 +207,7 @@ class KafkaTransactionsTest {
 
     /// The way of Kafka Streams: read, compute, write, and note how far was read, in one transaction. Over SIGKILL each record counts once.
     @Test
-    void whatIsReadAndWrittenTogetherCountsOnceOverSigkill() throws Exception {
+    void readProcessWriteIsExactlyOnceAcrossSigkill() throws Exception {
         topics("in", "out");
         int records = 300;
         try (KafkaProducer<String, String> source = KafkaClientsTest.producer(node)) {
@@ -217,10 +217,10 @@ class KafkaTransactionsTest {
         }
         AtomicBoolean ending = new AtomicBoolean();
         Thread copier = Thread.ofPlatform().start(() -> copyUntil(ending));
-        Conditions.await("some copies", SOON, () -> committed("out").size() > 30);
+        Conditions.await("some copies", TIMEOUT, () -> committed("out").size() > 30);
         node.kill();
         node.restart();
-        Conditions.await("all copies", SOON, () -> committed("out").size() >= records);
+        Conditions.await("all copies", TIMEOUT, () -> committed("out").size() >= records);
         ending.set(true);
         copier.join();
 

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// Who a Kafka client is, and what it may do then; and the same port over TLS.
 class KafkaUsersTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     static Map<String, Object> client(NodeProcess node, String user, String password) {
         return KafkaClientsTest.client(
@@ -78,8 +78,8 @@ class KafkaUsersTest {
     }
 
     @Test
-    void clientsMayWhatTheRoleOfTheirUserSays() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder)) {
+    void clientsAreAuthorizedByTheirUsersRole() throws Exception {
+        try (NodeProcess node = NodeProcess.start(directory)) {
             create(KafkaClientsTest.client(node), "open");
             add(node, "root", "ADMIN");
             add(node, "shop", "SERVICE");
@@ -106,8 +106,8 @@ class KafkaUsersTest {
     }
 
     @Test
-    void whoKnowsThePasswordProvesItWithScram() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder)) {
+    void clientAuthenticatesWithScram() throws Exception {
+        try (NodeProcess node = NodeProcess.start(directory)) {
             add(node, "root", "ADMIN");
             add(node, "shop", "SERVICE");
             try (Admin admin = Admin.create(client(node, "root", "a long secret"))) {
@@ -156,11 +156,11 @@ class KafkaUsersTest {
     }
 
     @Test
-    void theSameIsSpokenOverTls() throws Exception {
-        TestCertificate certificate = TestCertificate.create(folder.resolve("tls"), "RSA");
+    void kafkaProtocolWorksOverTls() throws Exception {
+        TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), "RSA");
         try (NodeProcess node =
                 NodeProcess.start(
-                        folder.resolve("node"),
+                        directory.resolve("node"),
                         "tls.certificate=" + certificate.certificate(),
                         "tls.key=" + certificate.key())) {
             Map<String, Object> client =

@@ -3,7 +3,7 @@ package io.mainstay.it.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.it.cluster.ThreeNodes;
+import io.mainstay.it.cluster.ThreeNodeCluster;
 import io.mainstay.server.Main;
 import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
@@ -51,19 +51,19 @@ import java.util.zip.CRC32C;
 @Timeout(900)
 class LargeRecordsTest {
 
-    private static final Duration LONG = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int MIB = 1 << 20;
     private static final int KAFKA_DEFAULT_LIMIT = 1_048_588;
     private static final int NODE_LIMIT = 33 * MIB;
     private static final String UNLIMITED = "2147483647";
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     private static NodeProcess node;
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(folder.resolve("node"), "journal.segment-bytes=16MiB");
+        node = NodeProcess.start(directory.resolve("node"), "journal.segment-bytes=16MiB");
     }
 
     @AfterAll
@@ -72,11 +72,11 @@ class LargeRecordsTest {
     }
 
     /// A record without its bytes.
-    private record Seen(long offset, String key, int bytes, long crc) {
-        static Seen of(long offset, String key, byte[] value) {
+    private record RecordDigest(long offset, String key, int bytes, long crc) {
+        static RecordDigest of(long offset, String key, byte[] value) {
             CRC32C crc = new CRC32C();
             crc.update(value);
-            return new Seen(offset, key, value.length, crc.getValue());
+            return new RecordDigest(offset, key, value.length, crc.getValue());
         }
     }
 
@@ -84,7 +84,7 @@ class LargeRecordsTest {
     void kafkasDefaultLimitHoldsToTheByte() throws Exception {
         create(node, "default-limit", Map.of());
         try (KafkaProducer<String, byte[]> producer = producer(node)) {
-            List<Seen> sent = new ArrayList<>();
+            List<RecordDigest> sent = new ArrayList<>();
             // Around the largest batch that fits one log entry, and around the size of a chunk.
             for (int batch : List.of(1_048_556, 1_048_557, MIB, MIB + 1, KAFKA_DEFAULT_LIMIT)) {
                 sent.add(send(producer, "default-limit", "k", valueBytes(batch)));
@@ -105,7 +105,7 @@ class LargeRecordsTest {
     void theLargestBatchIsFetchedAndSearchedAfterAKill() throws Exception {
         create(node, "largest", Map.of("max.message.bytes", UNLIMITED));
         assertThat(node.process().log()).contains("max.message.bytes", "" + NODE_LIMIT);
-        List<Seen> sent = new ArrayList<>();
+        List<RecordDigest> sent = new ArrayList<>();
         try (KafkaProducer<String, byte[]> producer = producer(node)) {
             sent.add(send(producer, "largest", "a", 10));
             sent.add(send(producer, "largest", "b", valueBytes(NODE_LIMIT)));
@@ -139,14 +139,14 @@ class LargeRecordsTest {
                         "cleanup.policy", "compact",
                         "message.timestamp.type", "LogAppendTime",
                         "max.compaction.lag.ms", "1"));
-        List<Seen> kept = new ArrayList<>();
+        List<RecordDigest> kept = new ArrayList<>();
         try (KafkaProducer<String, byte[]> producer = producer(node)) {
             kept.add(send(producer, "compacted", "a", 32 * MIB));
             send(producer, "compacted", "b", 2 * MIB);
             kept.add(send(producer, "compacted", "b", 3 * MIB));
             kept.add(send(producer, "compacted", "c", 10));
         }
-        Conditions.await("compaction", LONG, () -> readAll(node, "compacted").equals(kept));
+        Conditions.await("compaction", TIMEOUT, () -> readAll(node, "compacted").equals(kept));
     }
 
     @Test
@@ -170,19 +170,19 @@ class LargeRecordsTest {
                                 -1,
                                 MemoryRecords.withRecords(Compression.zstd().build(), batch)),
                         (short) 9);
-                assertThat(raw.answer(ProduceResponse.class).errorCounts())
+                assertThat(raw.receive(ProduceResponse.class).errorCounts())
                         .containsOnlyKeys(Errors.NONE);
             }
         }
 
-        Conditions.await("compaction", LONG, () -> firstOffset("dense") > 0);
+        Conditions.await("compaction", TIMEOUT, () -> firstOffset("dense") > 0);
     }
 
     private static long firstOffset(String topic) {
         try (KafkaConsumer<String, String> consumer =
                 KafkaClientsTest.consumer(node, "max.poll.records", 1)) {
             consumer.assign(List.of(new TopicPartition(topic, 0)));
-            return consumer.poll(LONG).iterator().next().offset();
+            return consumer.poll(TIMEOUT).iterator().next().offset();
         }
     }
 
@@ -195,7 +195,7 @@ class LargeRecordsTest {
             send(producer, "transactional", "a", 2 * MIB);
             producer.abortTransaction();
             producer.beginTransaction();
-            Seen committed = send(producer, "transactional", "b", 3 * MIB);
+            RecordDigest committed = send(producer, "transactional", "b", 3 * MIB);
             producer.commitTransaction();
             assertThat(readAll(node, "transactional")).containsExactly(committed);
         }
@@ -205,12 +205,12 @@ class LargeRecordsTest {
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void aRestoredBackupHasTheLargeRecords() throws Exception {
         create(node, "saved", Map.of("max.message.bytes", UNLIMITED));
-        Seen sent;
+        RecordDigest sent;
         try (KafkaProducer<String, byte[]> producer = producer(node)) {
             sent = send(producer, "saved", "a", 32 * MIB);
         }
-        String file = folder.resolve("large.backup").toString();
-        Path home = folder.resolve("restored");
+        String file = directory.resolve("large.backup").toString();
+        Path home = directory.resolve("restored");
         assertThat(run("backup", file, "--server", node.httpUrl())).isZero();
         assertThat(run("restore", file, "--data", home.resolve("data").toString())).isZero();
         try (NodeProcess restored = NodeProcess.start(home)) {
@@ -227,15 +227,15 @@ class LargeRecordsTest {
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void concurrentProducersAndConsumersGetBackpressure() throws Exception {
         create(node, "crowded", Map.of("max.message.bytes", UNLIMITED));
-        Callable<Seen> produce =
+        Callable<RecordDigest> produce =
                 () -> {
                     try (KafkaProducer<String, byte[]> producer =
                             producer(node, "retries", 0, "enable.idempotence", false)) {
                         return send(producer, "crowded", "k", 24 * MIB);
                     }
                 };
-        List<Seen> sent = concurrently(12, produce);
-        for (List<Seen> read : concurrently(6, () -> readAll(node, "crowded"))) {
+        List<RecordDigest> sent = concurrently(12, produce);
+        for (List<RecordDigest> read : concurrently(6, () -> readAll(node, "crowded"))) {
             assertThat(read).containsExactlyInAnyOrderElementsOf(sent);
         }
         assertThat(node.process().log()).doesNotContain("OutOfMemory");
@@ -245,11 +245,11 @@ class LargeRecordsTest {
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void everyReplicaServesLargeRecordsAfterFailovers() throws Exception {
-        try (ThreeNodes cluster =
-                new ThreeNodes(folder.resolve("cluster"), "journal.segment-bytes=16MiB")) {
+        try (ThreeNodeCluster cluster =
+                new ThreeNodeCluster(directory.resolve("cluster"), "journal.segment-bytes=16MiB")) {
             List<NodeProcess> nodes = cluster.nodes();
             create(nodes.getFirst(), "replicated", Map.of("max.message.bytes", UNLIMITED));
-            List<Seen> sent = new ArrayList<>();
+            List<RecordDigest> sent = new ArrayList<>();
             for (int down = 0; down < nodes.size(); down++) {
                 NodeProcess up = nodes.get((down + 1) % nodes.size());
                 nodes.get(down).kill();
@@ -267,7 +267,7 @@ class LargeRecordsTest {
                 String first = "/api/v1/messaging/topics/replicated/partitions/0/records?from=0";
                 Conditions.await(
                         "all records in the replica",
-                        LONG,
+                        TIMEOUT,
                         () -> TestHttp.get(each.httpUrl() + first).body().contains("\"next\":8"));
                 assertThat(each.process().log()).doesNotContain("OutOfMemory", "fenced");
             }
@@ -323,41 +323,41 @@ class LargeRecordsTest {
                 new ByteArrayDeserializer());
     }
 
-    private static Seen send(
+    private static RecordDigest send(
             KafkaProducer<String, byte[]> producer, String topic, String key, int bytes)
             throws Exception {
         byte[] value = new byte[bytes];
         new SplittableRandom(bytes).nextBytes(value);
         long offset = producer.send(new ProducerRecord<>(topic, key, value)).get().offset();
-        return Seen.of(offset, key, value);
+        return RecordDigest.of(offset, key, value);
     }
 
     private static ConsumerRecord<String, byte[]> poll(KafkaConsumer<String, byte[]> consumer) {
         return Conditions.awaitValue(
                 "a record",
-                LONG,
+                TIMEOUT,
                 () -> {
                     var records = consumer.poll(Duration.ofMillis(200)).iterator();
                     return records.hasNext() ? records.next() : null;
                 });
     }
 
-    private static List<Seen> readAll(NodeProcess at, String topic) {
+    private static List<RecordDigest> readAll(NodeProcess at, String topic) {
         TopicPartition partition = new TopicPartition(topic, 0);
-        List<Seen> all = new ArrayList<>();
+        List<RecordDigest> all = new ArrayList<>();
         try (KafkaConsumer<String, byte[]> consumer = consumer(at)) {
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(List.of(partition));
             long end = consumer.endOffsets(List.of(partition)).get(partition);
             Conditions.await(
                     "the end of " + topic,
-                    LONG,
+                    TIMEOUT,
                     () -> {
                         consumer.poll(Duration.ofMillis(200))
                                 .forEach(
                                         one ->
                                                 all.add(
-                                                        Seen.of(
+                                                        RecordDigest.of(
                                                                 one.offset(),
                                                                 one.key(),
                                                                 one.value())));

@@ -41,7 +41,7 @@ class OldestVersionsTest {
 
     private static final String TOPIC = "old";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static List<ApiMessage> requests() {
         return List.of(
@@ -81,8 +81,8 @@ class OldestVersionsTest {
     }
 
     @Test
-    void eachRequestIsAnsweredInItsOldestVersion() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder)) {
+    void eachRequestIsServedInItsOldestVersion() throws Exception {
+        try (NodeProcess node = NodeProcess.start(directory)) {
             try (KafkaProducer<String, String> producer = KafkaClientsTest.producer(node)) {
                 producer.send(new ProducerRecord<>(TOPIC, "value")).get();
             }
@@ -90,8 +90,8 @@ class OldestVersionsTest {
                 for (ApiMessage request : requests()) {
                     ApiKeys key = ApiKeys.forId(request.apiKey());
                     client.send(request, key.oldestVersion());
-                    AbstractResponse answer = client.answer(AbstractResponse.class);
-                    assertThat(answer.errorCounts().keySet())
+                    AbstractResponse response = client.receive(AbstractResponse.class);
+                    assertThat(response.errorCounts().keySet())
                             .as(key.name)
                             // A coordinator that was just made may still be reading its table.
                             .isSubsetOf(Errors.NONE, Errors.COORDINATOR_LOAD_IN_PROGRESS);
@@ -101,18 +101,18 @@ class OldestVersionsTest {
     }
 
     @Test
-    void aVersionThatIsNotKnownYetIsAnsweredInTheFirst() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder);
+    void unknownVersionGetsAVersionZeroResponse() throws Exception {
+        try (NodeProcess node = NodeProcess.start(directory);
                 Socket socket = new Socket("127.0.0.1", node.kafkaPort())) {
             ByteBuffer later = ByteBuffer.allocate(15);
             later.putInt(11).putShort(ApiKeys.API_VERSIONS.id).putShort((short) 99).putInt(7);
             socket.getOutputStream().write(later.putShort((short) 0).put((byte) 0).array());
             DataInputStream in = new DataInputStream(socket.getInputStream());
-            byte[] answer = in.readNBytes(in.readInt());
+            byte[] response = in.readNBytes(in.readInt());
             ApiVersionsResponseData told =
                     ((ApiVersionsResponse)
                                     AbstractResponse.parseResponse(
-                                            ByteBuffer.wrap(answer),
+                                            ByteBuffer.wrap(response),
                                             new RequestHeader(
                                                     ApiKeys.API_VERSIONS, (short) 0, "", 7)))
                             .data();

@@ -50,13 +50,13 @@ class ProduceValidationTest {
 
     private static final long HOUR_MS = 3_600_000;
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
     private static Admin admin;
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(folder);
+        node = NodeProcess.start(directory);
         admin = Admin.create(KafkaClientsTest.client(node));
     }
 
@@ -80,7 +80,7 @@ class ProduceValidationTest {
         batch.putInt(17, (int) crc.getValue());
         try (RawKafkaClient client = new RawKafkaClient(node)) {
             client.send(ProduceRequests.of(topic, -1, records), (short) version);
-            return client.answer(ProduceResponse.class)
+            return client.receive(ProduceResponse.class)
                     .data()
                     .responses()
                     .iterator()

@@ -53,17 +53,17 @@ class ProduceWithoutAcksTest {
     private static final Duration DEADLINE = Duration.ofMinutes(1);
     private static final short VERSION = 9;
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
     private static TestCertificate certificate;
     private static Admin admin;
 
     @BeforeAll
     static void start() throws Exception {
-        certificate = TestCertificate.create(folder.resolve("tls"), "RSA");
+        certificate = TestCertificate.create(directory.resolve("tls"), "RSA");
         node =
                 NodeProcess.start(
-                        folder.resolve("node"),
+                        directory.resolve("node"),
                         "tls.certificate=" + certificate.certificate(),
                         "tls.key=" + certificate.key());
         admin = Admin.create(KafkaClientsTest.client(node));
@@ -153,7 +153,7 @@ class ProduceWithoutAcksTest {
                                 .toList());
         try (RawKafkaClient raw = new RawKafkaClient(node)) {
             raw.send(request, VERSION);
-            assertThat(raw.answer(ProduceResponse.class).errorCounts())
+            assertThat(raw.receive(ProduceResponse.class).errorCounts())
                     .isEqualTo(Map.of(Errors.NONE, partitions));
         }
     }

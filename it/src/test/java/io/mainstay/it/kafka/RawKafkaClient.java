@@ -19,10 +19,10 @@ import java.util.ArrayDeque;
 /// A connection on which a test says what is sent, and when answers are read.
 final class RawKafkaClient implements Closeable {
 
-    private static final int SILENCE_MS = 120_000;
+    private static final int READ_TIMEOUT_MS = 120_000;
 
     private final Socket socket = new Socket();
-    private final ArrayDeque<RequestHeader> asked = new ArrayDeque<>();
+    private final ArrayDeque<RequestHeader> inFlight = new ArrayDeque<>();
     private int requests;
 
     RawKafkaClient(NodeProcess node) throws IOException {
@@ -35,7 +35,7 @@ final class RawKafkaClient implements Closeable {
             socket.setReceiveBufferSize(receiveBuffer);
         }
         socket.connect(new InetSocketAddress("127.0.0.1", node.kafkaPort()));
-        socket.setSoTimeout(SILENCE_MS);
+        socket.setSoTimeout(READ_TIMEOUT_MS);
     }
 
     void send(ApiMessage request, short version) throws IOException {
@@ -46,16 +46,16 @@ final class RawKafkaClient implements Closeable {
         byte[] frame = new byte[Integer.BYTES + bytes.remaining()];
         ByteBuffer.wrap(frame).putInt(bytes.remaining()).put(bytes);
         socket.getOutputStream().write(frame);
-        asked.add(header);
+        inFlight.add(header);
     }
 
     /// The next answer.
     ///
     /// @param type which the request has
-    <T extends AbstractResponse> T answer(Class<T> type) throws IOException {
+    <T extends AbstractResponse> T receive(Class<T> type) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        ByteBuffer answer = ByteBuffer.wrap(in.readNBytes(in.readInt()));
-        return type.cast(AbstractResponse.parseResponse(answer, asked.remove()));
+        ByteBuffer response = ByteBuffer.wrap(in.readNBytes(in.readInt()));
+        return type.cast(AbstractResponse.parseResponse(response, inFlight.remove()));
     }
 
     @Override

@@ -41,14 +41,14 @@ class ShareGroupsTest {
 
     private static final Duration POLL = Duration.ofMillis(200);
     private static final int POLLS = 300;
-    private static final Duration LONG = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(folder);
+        node = NodeProcess.start(directory);
     }
 
     @AfterAll
@@ -93,7 +93,7 @@ class ShareGroupsTest {
     }
 
     @Test
-    void membersShareAPartitionAndWhatIsReturnedComesAgain() throws Exception {
+    void membersShareAPartitionAndReleasedRecordsAreRedelivered() throws Exception {
         try (Admin admin = Admin.create(KafkaClientsTest.client(node))) {
             admin.createTopics(List.of(new NewTopic("work", 1, (short) 1))).all().get();
             assertThat(set(admin, "workers", "share.auto.offset.reset", "earliest"))
@@ -164,7 +164,7 @@ class ShareGroupsTest {
     }
 
     @Test
-    void aGroupMayWantCommittedRecordsOnly() throws Exception {
+    void groupMayReadCommittedRecordsOnly() throws Exception {
         try (Admin admin = Admin.create(KafkaClientsTest.client(node))) {
             admin.createTopics(List.of(new NewTopic("deeds", 1, (short) 1))).all().get();
             set(admin, "judges", "share.auto.offset.reset", "earliest");
@@ -201,7 +201,7 @@ class ShareGroupsTest {
     }
 
     @Test
-    void whatNobodyTakesGoesToTheDeadLettersOfTheGroup() throws Exception {
+    void unprocessableRecordsGoToTheGroupsDeadLetterTopic() throws Exception {
         try (Admin admin = Admin.create(KafkaClientsTest.client(node))) {
             admin.createTopics(List.of(new NewTopic("jobs", 1, (short) 1))).all().get();
             set(admin, "clerks", "share.auto.offset.reset", "earliest");
@@ -219,7 +219,7 @@ class ShareGroupsTest {
             Map<String, Integer> given = new HashMap<>();
             Conditions.await(
                     "two deliveries of what is returned",
-                    LONG,
+                    TIMEOUT,
                     () -> {
                         for (ConsumerRecord<String, String> record : member.poll(POLL)) {
                             given.merge(record.value(), 1, Integer::sum);
@@ -245,7 +245,7 @@ class ShareGroupsTest {
                 KafkaClientsTest.consumer(node, "auto.offset.reset", "earliest")) {
             Conditions.await(
                     "both dead letters",
-                    LONG,
+                    TIMEOUT,
                     () -> {
                         if (reader.assignment().isEmpty()) {
                             reader.assign(List.of(new TopicPartition("dlq.jobs", 0)));

@@ -23,10 +23,10 @@ import java.util.stream.Collectors;
 /// A member of a share group that remembers what it settled: none of that may come again.
 public final class ShareWorker implements AutoCloseable {
 
-    private static final Duration LONG = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final KafkaShareConsumer<String, String> member;
-    private final List<ConsumerRecord<String, String>> inHand = new ArrayList<>();
+    private final List<ConsumerRecord<String, String>> unacked = new ArrayList<>();
     private final Set<String> settled = new HashSet<>();
 
     public ShareWorker(Map<String, Object> client, String topic) {
@@ -38,44 +38,44 @@ public final class ShareWorker implements AutoCloseable {
     }
 
     /// Takes some records into hand.
-    public void take() {
+    public void acquire() {
         Conditions.await(
                 "shared records",
-                LONG,
+                TIMEOUT,
                 () -> {
-                    member.poll(Duration.ofMillis(200)).forEach(inHand::add);
-                    return !inHand.isEmpty();
+                    member.poll(Duration.ofMillis(200)).forEach(unacked::add);
+                    return !unacked.isEmpty();
                 });
-        assertThat(inHand).noneMatch(each -> settled.contains(each.value()));
+        assertThat(unacked).noneMatch(each -> settled.contains(each.value()));
     }
 
     /// Accepts what is in hand.
     ///
     /// @return what the node did not confirm
     public Set<String> settle() {
-        inHand.forEach(each -> member.acknowledge(each, AcknowledgeType.ACCEPT));
-        Map<TopicIdPartition, Optional<KafkaException>> told = member.commitSync();
+        unacked.forEach(each -> member.acknowledge(each, AcknowledgeType.ACCEPT));
+        Map<TopicIdPartition, Optional<KafkaException>> results = member.commitSync();
         Set<TopicPartition> confirmed =
-                told.entrySet().stream()
+                results.entrySet().stream()
                         .filter(each -> each.getValue().isEmpty())
                         .map(each -> each.getKey().topicPartition())
                         .collect(Collectors.toSet());
         Set<String> others = new HashSet<>();
-        for (ConsumerRecord<String, String> each : inHand) {
+        for (ConsumerRecord<String, String> each : unacked) {
             boolean sure = confirmed.contains(new TopicPartition(each.topic(), each.partition()));
             (sure ? settled : others).add(each.value());
         }
-        inHand.clear();
+        unacked.clear();
         return others;
     }
 
     /// Takes and accepts records until it has had all of them.
     public void finish(Set<String> all) {
         // Stored, perhaps, and the answer was lost.
-        Set<String> unsure = new HashSet<>();
-        while (!all.stream().allMatch(each -> settled.contains(each) || unsure.contains(each))) {
-            take();
-            unsure.addAll(settle());
+        Set<String> inDoubt = new HashSet<>();
+        while (!all.stream().allMatch(each -> settled.contains(each) || inDoubt.contains(each))) {
+            acquire();
+            inDoubt.addAll(settle());
         }
     }
 

@@ -33,12 +33,12 @@ class SlowReaderTest {
     /// Together twice the memory of the node.
     private static final int REQUESTS = 64;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void itGetsEachAnswerWhenItHasReadTheOneBefore() throws Exception {
+    void slowReaderGetsEachResponseAfterReadingThePreviousOne() throws Exception {
         String value = "x".repeat(900_000);
-        try (NodeProcess node = NodeProcess.start(folder);
+        try (NodeProcess node = NodeProcess.start(directory);
                 KafkaProducer<String, String> producer =
                         KafkaClientsTest.producer(node, "linger.ms", 0)) {
             for (int i = 0; i < RECORDS; i++) {
@@ -63,7 +63,7 @@ class SlowReaderTest {
     void manySlowReadersDoNotFillTheNode() throws Exception {
         String value = "x".repeat(100_000);
         List<RawKafkaClient> readers = new ArrayList<>();
-        try (NodeProcess node = NodeProcess.start(folder);
+        try (NodeProcess node = NodeProcess.start(directory);
                 KafkaProducer<String, String> producer = KafkaClientsTest.producer(node)) {
             for (int i = 0; i < 1_000; i++) {
                 producer.send(new ProducerRecord<>(TOPIC, 0, "", value));
@@ -87,7 +87,7 @@ class SlowReaderTest {
     /// Records from the disk wait in memory that is used again, while other clients take theirs or go without.
     @Test
     void aSlowReaderGetsItsOwnRecordsWhateverOthersReadMeanwhile() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder);
+        try (NodeProcess node = NodeProcess.start(directory);
                 KafkaProducer<String, String> producer = KafkaClientsTest.producer(node)) {
             for (int i = 0; i < 1_200; i++) {
                 producer.send(new ProducerRecord<>(TOPIC, 0, "", valueAt(i)));
@@ -116,7 +116,7 @@ class SlowReaderTest {
 
     private static void assertRecordsFrom(long first, RawKafkaClient reader) throws IOException {
         long offset = first;
-        for (RecordBatch batch : FetchResponse.recordsOrFail(answer(reader)).batches()) {
+        for (RecordBatch batch : FetchResponse.recordsOrFail(receive(reader)).batches()) {
             batch.ensureValid();
             for (Record record : batch) {
                 assertThat(record.offset()).isEqualTo(offset);
@@ -127,11 +127,11 @@ class SlowReaderTest {
     }
 
     private static int bytesOf(RawKafkaClient reader) throws IOException {
-        return FetchResponse.recordsSize(answer(reader));
+        return FetchResponse.recordsSize(receive(reader));
     }
 
-    private static PartitionData answer(RawKafkaClient reader) throws IOException {
-        return reader.answer(FetchResponse.class)
+    private static PartitionData receive(RawKafkaClient reader) throws IOException {
+        return reader.receive(FetchResponse.class)
                 .data()
                 .responses()
                 .getFirst()

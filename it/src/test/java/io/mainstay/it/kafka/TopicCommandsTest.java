@@ -18,11 +18,11 @@ import java.util.List;
 /// Topics and consumer groups by the admin API, which is what the commands speak.
 class TopicCommandsTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void topicsAreMadeAndLagIsSeen() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder)) {
+    void topicsAreCreatedAndLagIsReported() throws Exception {
+        try (NodeProcess node = NodeProcess.start(directory)) {
             String api = node.httpUrl() + "/api/v1/messaging/";
             String wish = "{\"partitions\":1,\"settings\":{\"retention.ms\":\"-1\"}}";
             assertThat(TestHttp.call("PUT", api + "topics/orders", wish).status()).isEqualTo(200);

@@ -39,17 +39,17 @@ import java.util.concurrent.TimeUnit;
 /// One topic, written and read by the stock clients of RabbitMQ and of Kafka.
 class TopicsAsStreamsTest {
 
-    private static final int SOON_S = 60;
+    private static final int TIMEOUT_SECONDS = 60;
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
     private static Connection rabbit;
 
     @BeforeAll
     static void start() throws Exception {
-        node = NodeProcess.start(folder);
+        node = NodeProcess.start(directory);
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setHandshakeTimeout(SOON_S * 1_000);
+        factory.setHandshakeTimeout(TIMEOUT_SECONDS * 1_000);
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort());
         rabbit = factory.newConnection();
@@ -91,7 +91,7 @@ class TopicsAsStreamsTest {
     }
 
     private static Delivery next(BlockingQueue<Delivery> inbox) throws Exception {
-        Delivery delivery = inbox.poll(SOON_S, TimeUnit.SECONDS);
+        Delivery delivery = inbox.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertThat(delivery).isNotNull();
         return delivery;
     }
@@ -118,7 +118,7 @@ class TopicsAsStreamsTest {
     }
 
     @Test
-    void whatKafkaWritesIsAStreamForRabbitMqsClients() throws Exception {
+    void kafkaRecordsAreAStreamForRabbitMqClients() throws Exception {
         try (KafkaProducer<String, String> producer = KafkaClientsTest.producer(node)) {
             for (int i = 0; i < 50; i++) {
                 ProducerRecord<String, String> record =
@@ -160,7 +160,7 @@ class TopicsAsStreamsTest {
             channel.basicPublish("business", "order.created", properties, new byte[] {'{', '}'});
             channel.basicPublish("business", "invoice.created", null, new byte[] {'-'});
             channel.basicPublish("", "events", null, new byte[] {'x'});
-            channel.waitForConfirmsOrDie(SOON_S * 1000);
+            channel.waitForConfirmsOrDie(TIMEOUT_SECONDS * 1000);
 
             List<ConsumerRecord<String, String>> found = records("events", 2);
             assertThat(found.getFirst().key()).isEqualTo("order.created");
@@ -186,7 +186,7 @@ class TopicsAsStreamsTest {
     }
 
     @Test
-    void aKeyHasOnePartitionWhoeverWritesIt() throws Exception {
+    void keyMapsToTheSamePartitionForEitherProtocol() throws Exception {
         try (Admin admin = Admin.create(KafkaClientsTest.client(node));
                 Channel channel = stream("spread", "spread");
                 KafkaProducer<String, String> producer = KafkaClientsTest.producer(node)) {
@@ -200,7 +200,7 @@ class TopicsAsStreamsTest {
                         new byte[] {'a'});
                 producer.send(new ProducerRecord<>("spread", "key " + i, "k")).get();
             }
-            channel.waitForConfirmsOrDie(SOON_S * 1000);
+            channel.waitForConfirmsOrDie(TIMEOUT_SECONDS * 1000);
             Map<String, Integer> partitions = new HashMap<>();
             for (ConsumerRecord<String, String> record : records("spread", 24)) {
                 Integer before = partitions.putIfAbsent(record.key(), record.partition());
@@ -220,7 +220,7 @@ class TopicsAsStreamsTest {
     }
 
     @Test
-    void whatWasGivenUpIsNotDelivered() throws Exception {
+    void abortedRecordsAreNotDelivered() throws Exception {
         try (KafkaProducer<String, String> producer =
                 KafkaClientsTest.producer(node, "transactional.id", "bank")) {
             producer.initTransactions();

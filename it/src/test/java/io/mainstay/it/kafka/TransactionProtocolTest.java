@@ -54,7 +54,7 @@ import java.util.Set;
 /// Requests of producers that come late, twice or out of order.
 class TransactionProtocolTest {
 
-    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int MAX_TIMEOUT_MS = 600_000;
     private static final Set<Errors> NOT_READY =
             Set.of(
@@ -63,14 +63,14 @@ class TransactionProtocolTest {
                     Errors.COORDINATOR_LOAD_IN_PROGRESS,
                     Errors.CONCURRENT_TRANSACTIONS);
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
     private static Admin admin;
     private static RawKafkaClient raw;
 
     @BeforeAll
     static void start() throws IOException {
-        node = NodeProcess.start(folder, "kafka.transaction-max-timeout-ms=" + MAX_TIMEOUT_MS);
+        node = NodeProcess.start(directory, "kafka.transaction-max-timeout-ms=" + MAX_TIMEOUT_MS);
         admin = Admin.create(KafkaClientsTest.client(node));
         raw = new RawKafkaClient(node);
         for (byte kind = 0; kind < 2; kind++) {
@@ -90,10 +90,10 @@ class TransactionProtocolTest {
         AbstractResponse[] response = new AbstractResponse[1];
         Conditions.await(
                 "the coordinator",
-                SOON,
+                TIMEOUT,
                 () -> {
                     raw.send(request, (short) version);
-                    response[0] = raw.answer(AbstractResponse.class);
+                    response[0] = raw.receive(AbstractResponse.class);
                     return !NOT_READY.contains(error(response[0]));
                 });
         return response[0];
@@ -207,7 +207,7 @@ class TransactionProtocolTest {
             consumer.assign(first);
             Conditions.await(
                     "the end of " + topic,
-                    SOON,
+                    TIMEOUT,
                     () -> {
                         for (ConsumerRecord<String, String> record :
                                 consumer.poll(Duration.ofMillis(100))) {
@@ -337,7 +337,7 @@ class TransactionProtocolTest {
         producer.send(new ProducerRecord<>(name, 0, "", "timed out")).get();
         Conditions.await(
                 "the timeout",
-                SOON,
+                TIMEOUT,
                 () ->
                         admin.describeTransactions(List.of(name)).description(name).get().state()
                                 == TransactionState.COMPLETE_ABORT);

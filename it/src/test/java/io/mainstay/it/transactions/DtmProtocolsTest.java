@@ -31,21 +31,21 @@ import java.util.Map;
 @Timeout(900)
 class DtmProtocolsTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String NAME_AND_DATA = "{\"name\":\"order\",\"data\":\"%s\"}";
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     private static NodeProcess node;
-    private static Branches shop;
-    private static GrpcBranches stock;
+    private static FakeBranchService shop;
+    private static FakeGrpcBranchService stock;
     private static ManagedChannel dtm;
 
     @BeforeAll
     static void start() throws Exception {
-        shop = new Branches();
-        stock = new GrpcBranches();
-        node = NodeProcess.start(folder.resolve("node"), "transactions.retry-ms=300");
+        shop = new FakeBranchService();
+        stock = new FakeGrpcBranchService();
+        node = NodeProcess.start(directory.resolve("node"), "transactions.retry-ms=300");
         dtm =
                 NettyChannelBuilder.forAddress("127.0.0.1", node.dtmGrpcPort())
                         .usePlaintext()
@@ -84,7 +84,7 @@ class DtmProtocolsTest {
     }
 
     @Test
-    void theProgramOfAWorkflowGoesOnWhereItWas() throws Exception {
+    void workflowResumesWhereItStopped() throws Exception {
         String begin =
                 """
                 {"gid":"flow","trans_type":"workflow","protocol":"http","query_prepared":"%s","custom_data":"%s"}"""
@@ -100,10 +100,10 @@ class DtmProtocolsTest {
                                 {"gid":"flow","trans_type":"workflow","branch_id":"01","op":"action","status":"succeed","data":"taken"}"""))
                 .contains("SUCCESS");
 
-        Conditions.await("the program to be called", SOON, () -> !shop.of("flow").isEmpty());
-        assertThat(shop.of("flow").getFirst())
+        Conditions.await("the program to be called", TIMEOUT, () -> !shop.callsOf("flow").isEmpty());
+        assertThat(shop.callsOf("flow").getFirst())
                 .isEqualTo(
-                        new Branches.Call(
+                        new FakeBranchService.Call(
                                 "POST",
                                 "/resume",
                                 "gid=flow&trans_type=workflow&branch_id=00&op=order",
@@ -140,18 +140,18 @@ class DtmProtocolsTest {
     }
 
     @Test
-    void whoAbortsMayWaitUntilAllIsUndone() throws Exception {
-        shop.answer("/cancel", 425);
+    void abortCanWaitForTheRollback() throws Exception {
+        shop.respond("/cancel", 425);
         assertThat(abort("undone-1")).contains("ONGOING", "it goes on");
-        shop.answer("/cancel", 200);
+        shop.respond("/cancel", 200);
         assertThat(abort("undone-2")).contains("SUCCESS");
         assertThat(get("query?gid=undone-2")).contains("\"status\":\"failed\"");
     }
 
     @Test
     void clientsAndBranchesSpeakJsonRpc() throws Exception {
-        shop.answer("/take", "{\"jsonrpc\":\"2.0\",\"id\":\"1\",\"result\":{}}");
-        shop.answer(
+        shop.respond("/take", "{\"jsonrpc\":\"2.0\",\"id\":\"1\",\"result\":{}}");
+        shop.respond(
                 "/pay",
                 "{\"jsonrpc\":\"2.0\",\"id\":\"1\",\"error\":{\"code\":-32901,\"message\":\"no money\"}}");
         String saga =
@@ -165,7 +165,7 @@ class DtmProtocolsTest {
         assertThat(post("json-rpc", saga))
                 .contains("\"id\":\"no-use\"", "\"code\":-32901", "no money");
         assertThat(shop.calls("/take"))
-                .extracting(Branches.Call::body)
+                .extracting(FakeBranchService.Call::body)
                 .satisfiesExactly(
                         first ->
                                 assertThat(first)
@@ -190,7 +190,7 @@ class DtmProtocolsTest {
 
     @Test
     void clientsAndBranchesSpeakGrpc() throws Exception {
-        stock.answer("shop.Stock/Pay", Status.ABORTED.withDescription("kein Geld für Äpfel"));
+        stock.respond("shop.Stock/Pay", Status.ABORTED.withDescription("kein Geld für Äpfel"));
         String steps =
                 """
                 [{"action":"%s","compensate":"%s"},{"action":"%s","compensate":""}]"""
@@ -200,14 +200,14 @@ class DtmProtocolsTest {
                                 stock.address("shop.Stock/Pay"));
         byte[] waits = {1 << 3, 1};
         byte[] saga =
-                GrpcBranches.message(
+                FakeGrpcBranchService.message(
                         Map.of(
                                 1, List.of(bytes("grpc")),
                                 2, List.of(bytes("saga")),
                                 3, List.of(waits),
                                 5, List.of(bytes("7 apples"), new byte[0]),
                                 7, List.of(bytes(steps))));
-        assertThatThrownBy(() -> GrpcBranches.call(dtm, "Submit", saga))
+        assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Submit", saga))
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         refused -> {
@@ -216,25 +216,25 @@ class DtmProtocolsTest {
                             assertThat(refused.getStatus().getDescription())
                                     .contains("branch 02 failed", "kein Geld für Äpfel");
                         });
-        assertThat(stock.of("grpc"))
+        assertThat(stock.callsOf("grpc"))
                 .containsExactly(
-                        new GrpcBranches.Call(
+                        new FakeGrpcBranchService.Call(
                                 "grpc", "01", "shop.Stock/Take", "action", "7 apples"),
-                        new GrpcBranches.Call("grpc", "02", "shop.Stock/Pay", "action", ""),
-                        new GrpcBranches.Call(
+                        new FakeGrpcBranchService.Call("grpc", "02", "shop.Stock/Pay", "action", ""),
+                        new FakeGrpcBranchService.Call(
                                 "grpc", "01", "shop.Stock/PutBack", "compensate", "7 apples"));
-        assertThatThrownBy(() -> GrpcBranches.call(dtm, "Fly", new byte[0]))
+        assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Fly", new byte[0]))
                 .hasMessageContaining("UNIMPLEMENTED");
-        assertThatThrownBy(() -> GrpcBranches.call(dtm, "Submit", new byte[] {10, 5, 'x'}))
+        assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Submit", new byte[] {10, 5, 'x'}))
                 .hasMessageContaining("the message ends early");
     }
 
     private static byte[] topic(String name, String address) {
-        return GrpcBranches.message(Map.of(1, List.of(bytes(name)), 2, List.of(bytes(address))));
+        return FakeGrpcBranchService.message(Map.of(1, List.of(bytes(name)), 2, List.of(bytes(address))));
     }
 
     private static byte[] paid(String gid, byte[] payload) {
-        return GrpcBranches.message(
+        return FakeGrpcBranchService.message(
                 Map.of(
                         1, List.of(bytes(gid)),
                         2, List.of(bytes("msg")),
@@ -245,13 +245,13 @@ class DtmProtocolsTest {
     @Test
     void topicsSpeakGrpc() throws Exception {
         String address = stock.address("shop.Stock/Paid");
-        GrpcBranches.call(dtm, "Subscribe", topic("paid", address));
+        FakeGrpcBranchService.call(dtm, "Subscribe", topic("paid", address));
         byte[] binary = {8, (byte) 0xc8, 1};
-        GrpcBranches.call(dtm, "Submit", paid("paid-1", binary));
-        Conditions.await("the subscriber", SOON, () -> !stock.of("paid-1").isEmpty());
-        assertThat(stock.of("paid-1"))
+        FakeGrpcBranchService.call(dtm, "Submit", paid("paid-1", binary));
+        Conditions.await("the subscriber", TIMEOUT, () -> !stock.callsOf("paid-1").isEmpty());
+        assertThat(stock.callsOf("paid-1"))
                 .containsExactly(
-                        new GrpcBranches.Call(
+                        new FakeGrpcBranchService.Call(
                                 "paid-1",
                                 "01",
                                 "shop.Stock/Paid",
@@ -260,27 +260,27 @@ class DtmProtocolsTest {
         assertThat(get("queryKV?key=paid")).contains(address).doesNotContain("grpc://");
 
         assertThat(get("subscribe?topic=paid&url=" + shop.url("/paid"))).contains("SUCCESS");
-        GrpcBranches.call(dtm, "Submit", paid("paid-2", bytes("7 apples")));
+        FakeGrpcBranchService.call(dtm, "Submit", paid("paid-2", bytes("7 apples")));
         Conditions.await(
                 "both subscribers",
-                SOON,
-                () -> !stock.of("paid-2").isEmpty() && !shop.of("paid-2").isEmpty());
-        assertThat(stock.of("paid-2").getFirst().message()).isEqualTo("7 apples");
-        assertThat(shop.of("paid-2").getFirst().body()).isEqualTo("7 apples");
-        assertThatThrownBy(() -> GrpcBranches.call(dtm, "Submit", paid("paid-3", binary)))
+                TIMEOUT,
+                () -> !stock.callsOf("paid-2").isEmpty() && !shop.callsOf("paid-2").isEmpty());
+        assertThat(stock.callsOf("paid-2").getFirst().message()).isEqualTo("7 apples");
+        assertThat(shop.callsOf("paid-2").getFirst().body()).isEqualTo("7 apples");
+        assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Submit", paid("paid-3", binary)))
                 .hasMessageContaining("takes no bytes");
 
         assertThat(get("unsubscribe?topic=paid&url=" + address)).contains("SUCCESS");
-        assertThatThrownBy(() -> GrpcBranches.call(dtm, "Unsubscribe", topic("paid", address)))
+        assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Unsubscribe", topic("paid", address)))
                 .hasMessageContaining("ABORTED");
-        GrpcBranches.call(dtm, "DeleteTopic", topic("paid", ""));
-        assertThatThrownBy(() -> GrpcBranches.call(dtm, "Submit", paid("paid-4", binary)))
+        FakeGrpcBranchService.call(dtm, "DeleteTopic", topic("paid", ""));
+        assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Submit", paid("paid-4", binary)))
                 .hasMessageContaining("has no subscribers");
     }
 
     /// dtm's Go client looks at the body only, and goes by the fields that it can read.
     @Test
-    void aRefusalIsNoWorkflowThatBegins() throws Exception {
+    void rejectionIsNotMistakenForAStartedWorkflow() throws Exception {
         assertThat(
                         post(
                                 "dtmsvr/prepareWorkflow",
@@ -291,30 +291,30 @@ class DtmProtocolsTest {
     @Test
     void workflowsSpeakGrpc() throws Exception {
         byte[] begin =
-                GrpcBranches.message(
+                FakeGrpcBranchService.message(
                         Map.of(
                                 1, List.of(bytes("flow-2")),
                                 2, List.of(bytes("workflow")),
                                 4, List.of(bytes(NAME_AND_DATA.formatted(base64("7 apples")))),
                                 6, List.of(bytes(stock.address("workflow.Workflow/Execute")))));
-        GrpcBranches.call(dtm, "PrepareWorkflow", begin);
+        FakeGrpcBranchService.call(dtm, "PrepareWorkflow", begin);
         byte[] result = {0, (byte) 0xff};
-        GrpcBranches.call(
+        FakeGrpcBranchService.call(
                 dtm,
                 "RegisterBranch",
-                GrpcBranches.message(
+                FakeGrpcBranchService.message(
                         Map.of(
                                 1, List.of(bytes("flow-2")),
                                 2, List.of(bytes("workflow")),
                                 3, List.of(bytes("01")),
                                 5, List.of(pair("status", "succeed"), pair("op", "action")),
                                 6, List.of(result))));
-        Conditions.await("the program to be called", SOON, () -> !stock.of("flow-2").isEmpty());
-        GrpcBranches.Call call = stock.of("flow-2").getFirst();
+        Conditions.await("the program to be called", TIMEOUT, () -> !stock.callsOf("flow-2").isEmpty());
+        FakeGrpcBranchService.Call call = stock.callsOf("flow-2").getFirst();
         assertThat(call.method() + " " + call.op()).isEqualTo("workflow.Workflow/Execute order");
         assertThat(call.message()).isEqualTo("\n\b7 apples");
 
-        UnknownFieldSet progress = GrpcBranches.call(dtm, "PrepareWorkflow", begin);
+        UnknownFieldSet progress = FakeGrpcBranchService.call(dtm, "PrepareWorkflow", begin);
         UnknownFieldSet step =
                 UnknownFieldSet.parseFrom(progress.getField(2).getLengthDelimitedList().getFirst());
         assertThat(text(step, 1) + " " + text(step, 3) + " " + text(step, 4))
@@ -322,10 +322,10 @@ class DtmProtocolsTest {
         assertThat(step.getField(2).getLengthDelimitedList())
                 .containsExactly(ByteString.copyFrom(result));
 
-        GrpcBranches.call(
+        FakeGrpcBranchService.call(
                 dtm,
                 "Submit",
-                GrpcBranches.message(
+                FakeGrpcBranchService.message(
                         Map.of(
                                 1, List.of(bytes("flow-2")),
                                 2, List.of(bytes("workflow")),
@@ -335,7 +335,7 @@ class DtmProtocolsTest {
                                                 pair("rollback_reason", "sold out")))));
         UnknownFieldSet transaction =
                 UnknownFieldSet.parseFrom(
-                        GrpcBranches.call(dtm, "PrepareWorkflow", begin)
+                        FakeGrpcBranchService.call(dtm, "PrepareWorkflow", begin)
                                 .getField(1)
                                 .getLengthDelimitedList()
                                 .getFirst());
@@ -343,7 +343,7 @@ class DtmProtocolsTest {
     }
 
     private static byte[] pair(String name, String value) {
-        return GrpcBranches.message(Map.of(1, List.of(bytes(name)), 2, List.of(bytes(value))));
+        return FakeGrpcBranchService.message(Map.of(1, List.of(bytes(name)), 2, List.of(bytes(value))));
     }
 
     private static String text(UnknownFieldSet of, int field) {

@@ -25,9 +25,9 @@ import java.util.Map;
 /// Messages that are sent when their sender's transaction is committed; a sender that says nothing is asked over its own queue.
 class HalfMessagesTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static void prepare(NodeProcess node, String gid) throws Exception {
         String draft =
@@ -41,19 +41,19 @@ class HalfMessagesTest {
     }
 
     private static GetResponse next(Channel channel, String queue) {
-        return Conditions.awaitValue("a message in " + queue, SOON, () -> channel.basicGet(queue, true));
+        return Conditions.awaitValue("a message in " + queue, TIMEOUT, () -> channel.basicGet(queue, true));
     }
 
-    private static void answer(Channel channel, GetResponse question, String what)
+    private static void respond(Channel channel, GetResponse checkBack, String what)
             throws Exception {
-        BasicProperties answer =
+        BasicProperties response =
                 new BasicProperties.Builder()
-                        .correlationId(question.getProps().getCorrelationId())
+                        .correlationId(checkBack.getProps().getCorrelationId())
                         .build();
         channel.basicPublish(
                 "",
-                question.getProps().getReplyTo(),
-                answer,
+                checkBack.getProps().getReplyTo(),
+                response,
                 what.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -61,7 +61,7 @@ class HalfMessagesTest {
             Channel channel, String queue, BasicProperties.Builder properties, byte[] body)
             throws Exception {
         channel.basicPublish("", queue, properties.build(), body);
-        channel.waitForConfirmsOrDie(SOON.toMillis());
+        channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
     }
 
     private static BasicProperties.Builder headers(String name, String value) {
@@ -70,10 +70,10 @@ class HalfMessagesTest {
 
     /// Whoever speaks AMQP alone holds a message back, too.
     @Test
-    void aMessageIsHeldBackUntilItsPublisherCommits() throws Exception {
+    void halfMessageIsDeliveredOnlyAfterItsPublisherCommits() throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setHandshakeTimeout((int) SOON.toMillis());
-        try (NodeProcess node = NodeProcess.start(folder, "transactions.timeout-ms=2000")) {
+        factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
+        try (NodeProcess node = NodeProcess.start(directory, "transactions.timeout-ms=2000")) {
             factory.setPort(node.amqpPort());
             try (Connection connection = factory.newConnection();
                     Channel channel = connection.createChannel()) {
@@ -96,25 +96,25 @@ class HalfMessagesTest {
                 assertThat(first.getProps().getType()).isEqualTo("binary");
                 assertThat(first.getBody()).containsExactly(0, 0xff, 9);
                 // After a pause it may ask for the others, too.
-                GetResponse question = next(channel, "orders.check");
-                while (!"asked".equals(question.getProps().getHeaders().get("gid").toString())) {
-                    question = next(channel, "orders.check");
+                GetResponse checkBack = next(channel, "orders.check");
+                while (!"asked".equals(checkBack.getProps().getHeaders().get("gid").toString())) {
+                    checkBack = next(channel, "orders.check");
                 }
-                answer(channel, question, "commit");
+                respond(channel, checkBack, "commit");
                 assertThat(next(channel, "notify").getProps().getMessageId()).isEqualTo("asked");
                 // What nobody has held back is not committed either.
                 channel.basicPublish(
                         "", "", headers("x-commit", "unheard-of").build(), new byte[0]);
-                assertThat(channel.waitForConfirms(SOON.toMillis())).isFalse();
+                assertThat(channel.waitForConfirms(TIMEOUT.toMillis())).isFalse();
             }
         }
     }
 
     @Test
-    void aSenderThatSaysNothingIsAskedOverItsQueue() throws Exception {
+    void undecidedSenderGetsACheckBackOnItsQueue() throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
-        factory.setHandshakeTimeout((int) SOON.toMillis());
-        try (NodeProcess node = NodeProcess.start(folder)) {
+        factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
+        try (NodeProcess node = NodeProcess.start(directory)) {
             factory.setPort(node.amqpPort());
             try (Connection connection = factory.newConnection();
                     Channel channel = connection.createChannel()) {
@@ -128,12 +128,12 @@ class HalfMessagesTest {
                         || !asked.contains("rolled-back")
                         || asked.indexOf("silent-at-first")
                                 == asked.lastIndexOf("silent-at-first")) {
-                    GetResponse question = next(channel, "orders.check");
-                    String gid = question.getProps().getHeaders().get("gid").toString();
+                    GetResponse checkBack = next(channel, "orders.check");
+                    String gid = checkBack.getProps().getHeaders().get("gid").toString();
                     if (asked.contains(gid) || !gid.startsWith("silent")) {
-                        answer(
+                        respond(
                                 channel,
-                                question,
+                                checkBack,
                                 gid.equals("rolled-back") ? "rollback" : "COMMIT");
                     }
                     asked.add(gid);
@@ -149,7 +149,7 @@ class HalfMessagesTest {
                                 "{\"order\":\"committed\"}", "{\"order\":\"silent-at-first\"}");
                 Conditions.await(
                         "the end of all",
-                        SOON,
+                        TIMEOUT,
                         () ->
                                 TestHttp.get(node.httpUrl() + "/api/v1/transactions?state=open")
                                         .body()

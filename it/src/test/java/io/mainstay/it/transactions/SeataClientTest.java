@@ -23,9 +23,9 @@ import java.util.List;
 @Timeout(600)
 class SeataClientTest {
 
-    private static final Duration SOON = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     private static SeataFixture seata;
     private static NodeProcess node;
@@ -34,10 +34,10 @@ class SeataClientTest {
     static void start() throws Exception {
         node =
                 NodeProcess.start(
-                        folder.resolve("node"),
+                        directory.resolve("node"),
                         "seata.registry.types=zk,eureka",
                         "seata.undo-log.clean-interval-ms=2000");
-        seata = new SeataFixture(folder, false);
+        seata = new SeataFixture(directory, false);
         seata.start(
                 "seata.registry.type=zk",
                 "seata.registry.zk.server-addr=127.0.0.1:" + node.zooKeeperPort(),
@@ -71,7 +71,7 @@ class SeataClientTest {
         "hangs, failed, A B hang undoB undoA",
         "hangsForward, succeeded, A B hang B"
     })
-    void aSagaEndsOnlyWhenItsStepsHave(String saga, String status, String events) throws Exception {
+    void sagaEndsOnlyAfterItsStepsEnd(String saga, String status, String events) throws Exception {
         String shown = SeataFixture.awaitStatus(node, seata.sagaXid(saga), status);
         assertThat(String.join(" ", seata.sagaEvents(saga))).isEqualTo(events);
         assertThat(shown).contains("\"mode\":\"saga\"");
@@ -121,7 +121,7 @@ class SeataClientTest {
         String xid = seata.run("at/dirtyWrite?rollback").xid();
         String url = node.httpUrl() + "/api/v1/transactions/" + xid;
         Conditions.await(
-                "the dirty write", SOON, () -> TestHttp.get(url).body().contains("dirty write"));
+                "the dirty write", TIMEOUT, () -> TestHttp.get(url).body().contains("dirty write"));
         assertThat(TestHttp.call("POST", url + "/stop", "{\"reason\":\"repaired\"}").body())
                 .contains("\"stopped\":true");
         assertThat(seata.sql("select amount from stock where id = 1")).containsExactly("2");
@@ -133,7 +133,7 @@ class SeataClientTest {
         seata.sql("insert into undo_log values " + row.formatted(5) + ", " + row.formatted(10));
         Conditions.await(
                 "the cleanup",
-                SOON,
+                TIMEOUT,
                 () ->
                         seata.sql("select branch_id from undo_log where xid = 'left'")
                                 .equals(List.of("5")));
@@ -143,7 +143,7 @@ class SeataClientTest {
     void theNodeIsAnInstanceInTheServiceRegistry() {
         Conditions.await(
                 "the registration",
-                SOON,
+                TIMEOUT,
                 () ->
                         TestHttp.get(node.eurekaUrl() + "apps/DEFAULT")
                                 .body()

@@ -2,7 +2,7 @@ package io.mainstay.it.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.cluster.ThreeNodes;
+import io.mainstay.it.cluster.ThreeNodeCluster;
 import io.mainstay.it.transactions.SeataFixture.Result;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
@@ -24,14 +24,14 @@ import java.util.stream.Collectors;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SeataFaultsTest {
 
-    private static final Duration SOON = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void aClusterLosesNoBranchAndRecoversTheSagaOfACrashedApplication() throws Exception {
-        try (ThreeNodes cluster = new ThreeNodes(folder.resolve("cluster"));
-                SeataFixture seata = new SeataFixture(folder, false)) {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory.resolve("cluster"));
+                SeataFixture seata = new SeataFixture(directory, false)) {
             NodeProcess node = cluster.nodes().getFirst();
             String addresses =
                     cluster.nodes().stream()
@@ -53,7 +53,7 @@ class SeataFaultsTest {
             SeataFixture.awaitStatus(node, seata.sagaXid("succeeds"), "succeeded");
             seata.call("sagas/start?hangs");
             Conditions.await(
-                    "the second step", SOON, () -> seata.sagaEvents("hangs").contains("hang"));
+                    "the second step", TIMEOUT, () -> seata.sagaEvents("hangs").contains("hang"));
             first.kill();
             seata.start(addresses, "seata.transport.compressor=zstd");
             SeataFixture.awaitStatus(node, seata.sagaXid("hangs"), "failed");
@@ -69,8 +69,8 @@ class SeataFaultsTest {
 
     @Test
     void anAccessKeyAdmitsBothConnectionsOfAnApplication() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
-                SeataFixture seata = new SeataFixture(folder, false)) {
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
+                SeataFixture seata = new SeataFixture(directory, false)) {
             seata.start(
                     "seata.service.grouplist.default=127.0.0.1:" + node.seataPort(),
                     "seata.access-key=" + SeataFixture.addUser(node),
@@ -79,7 +79,7 @@ class SeataFaultsTest {
             assertThat(seata.run("at/updateOneRow?rollback").end()).startsWith("Rollback");
             Conditions.await(
                     "the rollback",
-                    SOON,
+                    TIMEOUT,
                     () -> seata.sql("select amount from stock where id = 1").equals(List.of("1")));
         }
     }
@@ -87,11 +87,11 @@ class SeataFaultsTest {
     @Test
     void theOldStarterFindsTheNodeByEurekaAndDecodesALockConflict() throws Exception {
         try (NodeProcess node =
-                        NodeProcess.start(folder.resolve("node"), "seata.registry.types=eureka");
-                SeataFixture seata = new SeataFixture(folder, true)) {
+                        NodeProcess.start(directory.resolve("node"), "seata.registry.types=eureka");
+                SeataFixture seata = new SeataFixture(directory, true)) {
             Conditions.await(
                     "the registration",
-                    SOON,
+                    TIMEOUT,
                     () -> TestHttp.get(node.eurekaUrl() + "apps").body().contains("DEFAULT"));
             seata.start(
                     "seata.registry.type=eureka",

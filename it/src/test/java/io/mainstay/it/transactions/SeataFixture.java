@@ -2,7 +2,7 @@ package io.mainstay.it.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Examples;
+import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
@@ -46,8 +46,8 @@ public final class SeataFixture implements AutoCloseable {
     /// The xid of a scenario's transaction, and what the client saw at its end.
     public record Result(String xid, String end) {}
 
-    private final Path folder;
-    private final MariaDb database;
+    private final Path directory;
+    private final MariaDbProcess database;
     private final boolean isOlder;
     private final List<String> scenarios;
     private final List<JavaProcess> applications = new ArrayList<>();
@@ -55,15 +55,15 @@ public final class SeataFixture implements AutoCloseable {
     private int port;
 
     /// @param isOlder whether it has the starter `io.seata` 1.4, which runs only `AtScenarios`
-    public SeataFixture(Path folder, boolean isOlder) throws IOException, SQLException {
-        this.folder = folder;
+    public SeataFixture(Path directory, boolean isOlder) throws IOException, SQLException {
+        this.directory = directory;
         this.isOlder = isOlder;
         this.scenarios =
                 isOlder
                         ? List.of("AtScenarios")
                         : List.of("AtScenarios", "ActionScenarios", "SagaScenarios");
         this.classpath = compile();
-        this.database = MariaDb.start(folder.resolve("mariadb"));
+        this.database = MariaDbProcess.start(directory.resolve("mariadb"));
         for (String statement : resource("schema.sql").split(";", -1)) {
             sql(statement);
         }
@@ -77,9 +77,9 @@ public final class SeataFixture implements AutoCloseable {
     }
 
     private String compile() throws IOException {
-        Path classes = Files.createDirectories(folder.resolve("classes"));
+        Path classes = Files.createDirectories(directory.resolve("classes"));
         List<String> entries = new ArrayList<>(List.of(classes.toString()));
-        Path target = isOlder ? Examples.seataOlder() : Examples.seata();
+        Path target = isOlder ? ExamplePaths.seataOlder() : ExamplePaths.seata();
         try (Stream<Path> jars = Files.list(target.resolve("lib"))) {
             jars.map(Path::toString).sorted().forEach(entries::add);
         }
@@ -152,7 +152,7 @@ public final class SeataFixture implements AutoCloseable {
                                 classpath,
                                 "fixture.Scenarios",
                                 arguments,
-                                folder.resolve("scenarios-%d.log".formatted(port))));
+                                directory.resolve("scenarios-%d.log".formatted(port))));
         applications.add(application);
         Conditions.await(
                 "the application's start",

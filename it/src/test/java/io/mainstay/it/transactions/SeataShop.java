@@ -2,7 +2,7 @@ package io.mainstay.it.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Examples;
+import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
@@ -26,18 +26,18 @@ final class SeataShop implements AutoCloseable {
 
     private static final int ITEMS = 3;
     private static final int STOCK = 100_000;
-    private static final Duration LONG = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
     private static final Pattern TAKEN = Pattern.compile("(?m)^order (\\d+) taken$");
 
-    private final Path folder;
+    private final Path directory;
     private final Database database;
     private final Connection connection;
     private final Statement statement;
     private final NodeProcess node;
     private final List<JavaProcess> applications = new ArrayList<>();
 
-    private SeataShop(Path folder, Database database, NodeProcess node) throws SQLException {
-        this.folder = folder;
+    private SeataShop(Path directory, Database database, NodeProcess node) throws SQLException {
+        this.directory = directory;
         this.database = database;
         this.node = node;
         this.connection = DriverManager.getConnection(database.url());
@@ -45,8 +45,8 @@ final class SeataShop implements AutoCloseable {
     }
 
     /// @param database is closed with the shop
-    static SeataShop open(Path folder, Database database) throws SQLException {
-        SeataShop shop = new SeataShop(folder, database, NodeProcess.start(folder.resolve("node")));
+    static SeataShop open(Path directory, Database database) throws SQLException {
+        SeataShop shop = new SeataShop(directory, database, NodeProcess.start(directory.resolve("node")));
         shop.createTables();
         return shop;
     }
@@ -70,7 +70,7 @@ final class SeataShop implements AutoCloseable {
     ///
     /// @param mode of its database: `AT` or `XA`
     /// @param first number of its first order
-    JavaProcess take(String mode, int first, int count) {
+    JavaProcess startApplication(String mode, int first, int count) {
         List<String> flags = new ArrayList<>(JavaProcess.quickStartFlags("256m"));
         flags.add("--add-opens=java.base/java.lang=ALL-UNNAMED");
         JavaProcess application =
@@ -79,7 +79,7 @@ final class SeataShop implements AutoCloseable {
                                 "orders",
                                 JavaProcess.sameJava(),
                                 flags,
-                                JavaProcess.classpathOf(Examples.seata()),
+                                JavaProcess.classpathOf(ExamplePaths.seata()),
                                 "io.mainstay.example.seata.SeataOrders",
                                 List.of(
                                         "--seata.data-source-proxy-mode=" + mode,
@@ -94,13 +94,13 @@ final class SeataShop implements AutoCloseable {
                                                 + node.seataPort(),
                                         "--seata.registry.type=file",
                                         "--seata.config.type=file"),
-                                folder.resolve("orders-%d.log".formatted(first))));
+                                directory.resolve("orders-%d.log".formatted(first))));
         applications.add(application);
         return application;
     }
 
-    static void awaitTaken(JavaProcess application, int count) {
-        await("orders", application, () -> taken(application).size() >= count);
+    static void awaitOrders(JavaProcess application, int count) {
+        await("orders", application, () -> acceptedOrders(application).size() >= count);
     }
 
     static void awaitLastOrder(JavaProcess application) {
@@ -110,14 +110,14 @@ final class SeataShop implements AutoCloseable {
     private static void await(String what, JavaProcess application, Conditions.Condition condition) {
         Conditions.await(
                 what,
-                LONG,
+                TIMEOUT,
                 () -> {
                     assertThat(application.isAlive()).as(application.log()).isTrue();
                     return condition.isMet();
                 });
     }
 
-    private static Set<Integer> taken(JavaProcess application) {
+    private static Set<Integer> acceptedOrders(JavaProcess application) {
         Set<Integer> orders = new TreeSet<>();
         TAKEN.matcher(application.log())
                 .results()
@@ -126,19 +126,19 @@ final class SeataShop implements AutoCloseable {
     }
 
     /// Waits until the application has taken its orders and all transactions have ended; then what is sold has left the stock and has its points, and nothing else has.
-    void checkedEnd(JavaProcess application, int atLeast) throws SQLException {
+    void awaitAndVerify(JavaProcess application, int atLeast) throws SQLException {
         awaitLastOrder(application);
         String open = node.httpUrl() + "/api/v1/transactions?state=open";
         await(
                 "the end of all transactions",
                 application,
                 () -> TestHttp.get(open).body().equals("{\"items\":[]}"));
-        assertThat(taken(application)).as(application.log()).hasSizeGreaterThanOrEqualTo(atLeast);
+        assertThat(acceptedOrders(application)).as(application.log()).hasSizeGreaterThanOrEqualTo(atLeast);
         assertThat(application.log()).containsPattern("order \\d+ refused");
 
         Set<Integer> sold = numbers("select id from sold");
         for (JavaProcess each : applications) {
-            assertThat(sold).containsAll(taken(each));
+            assertThat(sold).containsAll(acceptedOrders(each));
         }
         assertThat(sold).noneMatch(order -> order % 4 == 0);
         assertThat(numbers("select sum(amount) from stock"))

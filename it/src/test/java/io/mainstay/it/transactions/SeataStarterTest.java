@@ -17,27 +17,27 @@ class SeataStarterTest {
 
     private static final String LONG = "mainstay.long";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private SeataShop withMariaDb() throws Exception {
-        return SeataShop.open(folder, MariaDb.start(folder.resolve("mariadb")));
+        return SeataShop.open(directory, MariaDbProcess.start(directory.resolve("mariadb")));
     }
 
     private SeataShop withPostgreSql() throws Exception {
-        return SeataShop.open(folder, PostgreSql.start(folder.resolve("postgresql")));
+        return SeataShop.open(directory, PostgreSqlProcess.start(directory.resolve("postgresql")));
     }
 
     private static void takeInBothModes(SeataShop shop, int count) throws Exception {
-        try (JavaProcess application = shop.take("AT", 0, count)) {
-            shop.checkedEnd(application, count / 2);
+        try (JavaProcess application = shop.startApplication("AT", 0, count)) {
+            shop.awaitAndVerify(application, count / 2);
         }
-        try (JavaProcess application = shop.take("XA", count, count)) {
-            shop.checkedEnd(application, count / 2);
+        try (JavaProcess application = shop.startApplication("XA", count, count)) {
+            shop.awaitAndVerify(application, count / 2);
         }
     }
 
     @Test
-    void ordersAreWholeOrUndone() throws Exception {
+    void ordersAreAtomic() throws Exception {
         try (SeataShop shop = withMariaDb()) {
             takeInBothModes(shop, 40);
         }
@@ -45,7 +45,7 @@ class SeataStarterTest {
 
     @Test
     @EnabledIfSystemProperty(named = LONG, matches = "true")
-    void ordersInPostgreSqlAreWholeOrUndone() throws Exception {
+    void ordersInPostgreSqlAreAtomic() throws Exception {
         try (SeataShop shop = withPostgreSql()) {
             takeInBothModes(shop, 100);
         }
@@ -56,10 +56,10 @@ class SeataStarterTest {
     @EnabledIfSystemProperty(named = LONG, matches = "true")
     void xaBranchesOfTwoInstancesAreAllCommitted() throws Exception {
         try (SeataShop shop = withMariaDb();
-                JavaProcess one = shop.take("XA", 0, 100);
-                JavaProcess other = shop.take("XA", 100, 100)) {
+                JavaProcess one = shop.startApplication("XA", 0, 100);
+                JavaProcess other = shop.startApplication("XA", 100, 100)) {
             SeataShop.awaitLastOrder(one);
-            shop.checkedEnd(other, 50);
+            shop.awaitAndVerify(other, 50);
         }
     }
 
@@ -67,15 +67,15 @@ class SeataStarterTest {
     @ParameterizedTest
     @ValueSource(strings = {"AT", "XA"})
     @EnabledIfSystemProperty(named = LONG, matches = "true")
-    void ordersStayWholeWhileTheNodeIsKilled(String mode) throws Exception {
+    void ordersStayAtomicWhileTheNodeIsKilled(String mode) throws Exception {
         try (SeataShop shop = withMariaDb();
-                JavaProcess application = shop.take(mode, 0, 2_500)) {
+                JavaProcess application = shop.startApplication(mode, 0, 2_500)) {
             for (int kill = 1; kill <= 3; kill++) {
-                SeataShop.awaitTaken(application, 200 * kill);
+                SeataShop.awaitOrders(application, 200 * kill);
                 shop.node().kill();
                 shop.node().restart();
             }
-            shop.checkedEnd(application, 1_000);
+            shop.awaitAndVerify(application, 1_000);
         }
     }
 
@@ -83,15 +83,15 @@ class SeataStarterTest {
     @ParameterizedTest
     @ValueSource(strings = {"AT", "XA"})
     @EnabledIfSystemProperty(named = LONG, matches = "true")
-    void ordersStayWholeWhenTheirApplicationIsKilled(String mode) throws Exception {
+    void ordersStayAtomicWhenTheirApplicationIsKilled(String mode) throws Exception {
         try (SeataShop shop = withMariaDb()) {
             for (int kill = 1; kill <= 3; kill++) {
-                JavaProcess application = shop.take(mode, 10_000 * kill, 10_000);
-                SeataShop.awaitTaken(application, 200);
+                JavaProcess application = shop.startApplication(mode, 10_000 * kill, 10_000);
+                SeataShop.awaitOrders(application, 200);
                 application.kill();
             }
-            try (JavaProcess application = shop.take(mode, 100_000, 100)) {
-                shop.checkedEnd(application, 50);
+            try (JavaProcess application = shop.startApplication(mode, 100_000, 100)) {
+                shop.awaitAndVerify(application, 50);
             }
         }
     }

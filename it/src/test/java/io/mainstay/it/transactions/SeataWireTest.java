@@ -38,7 +38,7 @@ class SeataWireTest {
     private static final int COMMIT_XAER_NOTA = 11;
     private static final int PREPARE_FAILED = 15;
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     private static NodeProcess node;
     private static String token;
@@ -47,7 +47,7 @@ class SeataWireTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = NodeProcess.start(folder.resolve("node"));
+        node = NodeProcess.start(directory.resolve("node"));
         token = SeataFixture.addUser(node);
     }
 

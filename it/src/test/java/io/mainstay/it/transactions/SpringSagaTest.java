@@ -2,7 +2,7 @@ package io.mainstay.it.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Examples;
+import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
@@ -25,9 +25,9 @@ import java.util.regex.Pattern;
 class SpringSagaTest {
 
     private static final int COUNT = 60;
-    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private JavaProcess shop(NodeProcess node, Path program, int port, int first, int last) {
         return JavaProcess.start(
@@ -45,11 +45,11 @@ class SpringSagaTest {
                                 // H2 keeps commits in memory for a moment unless it is told
                                 // otherwise.
                                 "--spring.datasource.url=jdbc:h2:file:%s;WRITE_DELAY=0"
-                                        .formatted(folder.resolve("shop")),
+                                        .formatted(directory.resolve("shop")),
                                 "--spring.rabbitmq.port=" + node.amqpPort(),
                                 "--mainstay.transactions.node=http://127.0.0.1:" + node.dtmPort(),
                                 "--mainstay.transactions.address=http://127.0.0.1:" + port),
-                        folder.resolve("shop.log")));
+                        directory.resolve("shop.log")));
     }
 
     private static int book(String books, String name) {
@@ -62,7 +62,7 @@ class SpringSagaTest {
         return TestHttp.get("http://127.0.0.1:" + port + "/books").body();
     }
 
-    private static boolean fits(String books) {
+    private static boolean isConsistent(String books) {
         int taken = book(books, "taken");
         return book(books, "waiting") == 0
                 && book(books, "stock") == 1_000 - taken
@@ -72,23 +72,23 @@ class SpringSagaTest {
     }
 
     @Test
-    void ordersAreWholeOrUndoneAndToldOnce() throws Exception {
+    void ordersAreAtomicAndNotifiedOnce() throws Exception {
         int port = ReservedPorts.reserve();
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"))) {
-            try (JavaProcess shop = shop(node, Examples.springSaga(), port, 1, 100_000)) {
-                Conditions.await("orders", SOON, () -> shop.log().contains("order " + COUNT + " "));
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"))) {
+            try (JavaProcess shop = shop(node, ExamplePaths.springSaga(), port, 1, 100_000)) {
+                Conditions.await("orders", TIMEOUT, () -> shop.log().contains("order " + COUNT + " "));
                 shop.kill();
             }
             try (JavaProcess shop =
-                    shop(node, Examples.springSagaOlder(), port, 200_001, 200_000 + COUNT)) {
+                    shop(node, ExamplePaths.springSagaOlder(), port, 200_001, 200_000 + COUNT)) {
                 Conditions.await(
-                        "the end of its orders", SOON, () -> shop.log().contains("orders done"));
+                        "the end of its orders", TIMEOUT, () -> shop.log().contains("orders done"));
                 String open = node.httpUrl() + "/api/v1/transactions?state=open";
                 Conditions.await(
                         "the end of all transactions",
-                        SOON,
+                        TIMEOUT,
                         () -> TestHttp.get(open).body().equals("{\"items\":[]}"));
-                Conditions.await("books that fit", SOON, () -> fits(books(port)));
+                Conditions.await("books that fit", TIMEOUT, () -> isConsistent(books(port)));
                 assertThat(book(books(port), "taken")).isGreaterThan(COUNT);
                 assertThat(shop.log()).contains("refused: the card of", "changes her mind");
             }

@@ -2,7 +2,7 @@ package io.mainstay.it.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Examples;
+import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
@@ -36,10 +36,10 @@ class TransfersTest {
     private static final int TRANSFERS = LONG ? 6_000 : 200;
     private static final int KILLS = LONG ? 12 : 1;
     private static final int CLERKS = 8;
-    private static final Duration PATIENCE = Duration.ofMinutes(LONG ? 15 : 3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(LONG ? 15 : 3);
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final int bankPort = ReservedPorts.reserve();
 
@@ -51,18 +51,18 @@ class TransfersTest {
                                 JavaProcess.sameJava(),
                                 JavaProcess.quickStartFlags("96m"),
                                 System.getProperty("java.class.path"),
-                                Bank.class.getName(),
+                                BankService.class.getName(),
                                 List.of("" + bankPort, database()),
-                                folder.resolve("bank.log")));
+                                directory.resolve("bank.log")));
         Conditions.await(
                 "the bank to open",
-                PATIENCE,
+                TIMEOUT,
                 () -> TestHttp.get("http://127.0.0.1:" + bankPort + "/ready").status() == 200);
         return bank;
     }
 
     private String database() {
-        return folder.resolve("bank").toString();
+        return directory.resolve("bank").toString();
     }
 
     private JavaProcess startClerks(NodeProcess node) {
@@ -71,17 +71,17 @@ class TransfersTest {
                         "clerks",
                         JavaProcess.sameJava(),
                         JavaProcess.quickStartFlags("128m"),
-                        JavaProcess.classpathOf(Examples.dtm()),
+                        JavaProcess.classpathOf(ExamplePaths.dtm()),
                         "io.mainstay.example.dtm.Transfers",
                         List.of(
                                 "127.0.0.1:" + node.dtmPort(),
                                 "http://127.0.0.1:" + bankPort,
                                 "" + TRANSFERS,
                                 "" + CLERKS),
-                        folder.resolve("clerks.log")));
+                        directory.resolve("clerks.log")));
     }
 
-    private static long told(JavaProcess clerks) {
+    private static long reportedTransfers(JavaProcess clerks) {
         return clerks.log().lines().filter(line -> line.startsWith("transfer-")).count();
     }
 
@@ -90,7 +90,7 @@ class TransfersTest {
         JavaProcess bank = startBank();
         try (NodeProcess node =
                         NodeProcess.start(
-                                folder.resolve("node"),
+                                directory.resolve("node"),
                                 "transactions.retry-ms=200",
                                 "transactions.retry-max-ms=1000",
                                 "transactions.request-timeout-ms=1000",
@@ -98,17 +98,17 @@ class TransfersTest {
                 JavaProcess clerks = startClerks(node)) {
             for (int kill = 1; kill <= KILLS; kill++) {
                 long until = (long) TRANSFERS * kill / (KILLS + 1);
-                Conditions.await("transfers", PATIENCE, () -> told(clerks) >= until);
+                Conditions.await("transfers", TIMEOUT, () -> reportedTransfers(clerks) >= until);
                 node.kill();
                 node.restart();
                 bank.kill();
                 bank = startBank();
             }
-            Conditions.await("the clerks' end", PATIENCE, () -> clerks.log().contains("\ndone"));
+            Conditions.await("the clerks' end", TIMEOUT, () -> clerks.log().contains("\ndone"));
             assertThat(clerks.log()).doesNotContain("given up");
             Map<String, String> ends = new HashMap<>();
             Conditions.await(
-                    "the end of all transfers", PATIENCE, () -> haveEnded(node.dtmPort(), ends));
+                    "the end of all transfers", TIMEOUT, () -> haveEnded(node.dtmPort(), ends));
             bank.kill();
             assertThat(ends.values()).contains("succeed", "failed");
             check(ends);
@@ -125,9 +125,9 @@ class TransfersTest {
             if (ends.containsKey(gid)) {
                 continue;
             }
-            TestHttp.Response answer =
+            TestHttp.Response response =
                     TestHttp.get("http://127.0.0.1:%d/api/dtmsvr/query?gid=%s".formatted(port, gid));
-            JsonNode transaction = JSON.readTree(answer.body()).get("transaction");
+            JsonNode transaction = JSON.readTree(response.body()).get("transaction");
             String status = transaction.isNull() ? "none" : transaction.get("status").asString();
             if (!List.of("succeed", "failed", "none").contains(status)) {
                 return false;
@@ -141,7 +141,7 @@ class TransfersTest {
     private void reconcile(NodeProcess node) throws Exception {
         TransactionClient client = TransactionClient.to("http://127.0.0.1:" + node.dtmPort());
         String service = "http://127.0.0.1:" + bankPort;
-        JdbcConnectionPool database = Bank.open(database());
+        JdbcConnectionPool database = BankService.open(database());
         try (Connection connection = database.getConnection();
                 Statement statement = connection.createStatement()) {
             assertThat(client.report(database, service, Duration.ofHours(1))).isEmpty();
@@ -173,7 +173,7 @@ class TransfersTest {
 
     private void check(Map<String, String> ends) throws SQLException {
         Map<String, Integer> effects = new HashMap<>();
-        JdbcConnectionPool database = Bank.open(database());
+        JdbcConnectionPool database = BankService.open(database());
         try (Connection connection = database.getConnection();
                 Statement statement = connection.createStatement()) {
             ResultSet sum = statement.executeQuery("select sum(balance) from account");

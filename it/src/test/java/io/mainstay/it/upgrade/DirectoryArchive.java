@@ -18,22 +18,22 @@ final class DirectoryArchive {
 
     private DirectoryArchive() {}
 
-    static void write(Path folder, Path archive) throws IOException {
+    static void write(Path directory, Path archive) throws IOException {
         try (OutputStream file = Files.newOutputStream(archive);
                 ZipOutputStream out = new ZipOutputStream(new GZIPOutputStream(file));
-                Stream<Path> all = Files.walk(folder)) {
+                Stream<Path> all = Files.walk(directory)) {
             List<Path> files = all.filter(Files::isRegularFile).sorted().toList();
             for (Path one : files) {
-                out.putNextEntry(new ZipEntry(folder.relativize(one).toString()));
+                out.putNextEntry(new ZipEntry(directory.relativize(one).toString()));
                 Files.copy(one, out);
             }
         }
     }
 
-    static void read(InputStream archive, Path folder) throws IOException {
+    static void read(InputStream archive, Path directory) throws IOException {
         try (ZipInputStream in = new ZipInputStream(new GZIPInputStream(archive))) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
-                Path file = folder.resolve(entry.getName());
+                Path file = directory.resolve(entry.getName());
                 Files.createDirectories(file.getParent());
                 Files.copy(in, file);
             }

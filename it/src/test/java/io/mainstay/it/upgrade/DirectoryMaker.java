@@ -26,7 +26,7 @@ class DirectoryMaker {
 
     private static final Path ARCHIVES = Path.of("src/test/resources/first-release");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     @EnabledIfSystemProperty(named = "first.release", matches = ".+")
@@ -34,7 +34,7 @@ class DirectoryMaker {
         Files.createDirectories(ARCHIVES);
         for (int groups : UpgradeTest.GROUPS) {
             for (boolean killed : new boolean[] {true, false}) {
-                Path home = folder.resolve(UpgradeTest.archive(groups, killed));
+                Path home = directory.resolve(UpgradeTest.archive(groups, killed));
                 make(home, groups, killed);
                 Path kept = home.resolve("kept");
                 Files.createDirectories(kept);
@@ -60,8 +60,8 @@ class DirectoryMaker {
                         classpath(),
                         home,
                         UpgradeTest.settings(groups))) {
-            Connection open = Stored.connect(node, "guest", "guest");
-            Stored.Expected expected = Stored.fill(node, open, home.resolve("cache"));
+            Connection open = FirstReleaseData.connect(node, "guest", "guest");
+            FirstReleaseData.Expected expected = FirstReleaseData.fill(node, open, home.resolve("cache"));
             if (killed) {
                 node.kill();
             } else if (!node.terminate()) {

@@ -2,7 +2,7 @@ package io.mainstay.it.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Program;
+import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -65,8 +65,8 @@ class ReleasedDataTest {
     @Test
     void backupIsRestoredCompletely() throws Exception {
         Path home = directory.resolve("restored");
-        Program.Ended restore =
-                new Program(directory)
+        CliRunner.Result restore =
+                new CliRunner(directory)
                         .run(
                                 Map.of(),
                                 "restore",

@@ -18,13 +18,13 @@ import java.util.List;
 @EnabledIfSystemProperty(named = "first.release", matches = ".+")
 class RunningClientTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void itGoesOnAcrossTheUpgrade() throws Exception {
-        Path home = folder.resolve("node");
+    void clientContinuesAcrossTheUpgrade() throws Exception {
+        Path home = directory.resolve("node");
         int port;
-        Subscriber subscriber;
+        RevisionCheckingSubscriber subscriber;
         try (NodeProcess old =
                 NodeProcess.start(
                         JavaProcess.sameJava(),
@@ -33,9 +33,9 @@ class RunningClientTest {
                         home,
                         UpgradeTest.settings(8))) {
             port = old.grpcPort();
-            Connection open = Stored.connect(old, "guest", "guest");
-            Stored.registry(old);
-            subscriber = new Subscriber(port, folder.resolve("cache"), Credentials.NONE);
+            Connection open = FirstReleaseData.connect(old, "guest", "guest");
+            FirstReleaseData.registry(old);
+            subscriber = new RevisionCheckingSubscriber(port, directory.resolve("cache"), Credentials.NONE);
             subscriber.awaitStored();
             old.kill();
             open.abort();
@@ -43,7 +43,7 @@ class RunningClientTest {
         String[] settings = {"groups.data=8", "journal.segment-bytes=16MiB", "grpc.port=" + port};
         try (subscriber;
                 NodeProcess node = NodeProcess.start(home, settings)) {
-            Stored.change(node, subscriber, "");
+            FirstReleaseData.change(node, subscriber, "");
         }
     }
 }

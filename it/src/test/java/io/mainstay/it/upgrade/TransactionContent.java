@@ -6,7 +6,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 
-import io.mainstay.it.transactions.Branches;
+import io.mainstay.it.transactions.FakeBranchService;
 import io.mainstay.testkit.Conditions;
 
 import tools.jackson.databind.JsonNode;
@@ -28,8 +28,8 @@ final class TransactionContent implements ReleasedData.Content {
         }
         String done = "queue:///done-" + part;
         clients.dtm("submit", saga("finished-" + part, done));
-        try (Branches failing = new Branches()) {
-            failing.answer("/step", 500);
+        try (FakeBranchService failing = new FakeBranchService()) {
+            failing.respond("/step", 500);
             clients.dtm("submit", saga("parked-" + part, failing.url("/step")));
             Conditions.await(
                     "a parked saga",

@@ -22,7 +22,7 @@ class UpgradeTest {
 
     static final int[] GROUPS = {1, 8, 64};
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     static String archive(int groups, boolean killed) {
         return (killed ? "killed-" : "stopped-") + groups + ".zip.gz";
@@ -33,14 +33,14 @@ class UpgradeTest {
     }
 
     @Test
-    void everythingIsThereAfterAKill() throws Exception {
+    void allDataSurvivesTheUpgradeAfterAKill() throws Exception {
         assertComplete(8, true);
     }
 
     @ParameterizedTest
     @CsvSource({"1, true", "1, false", "8, false", "64, true", "64, false"})
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
-    void everythingIsThere(int groups, boolean killed) throws Exception {
+    void allDataSurvivesTheUpgrade(int groups, boolean killed) throws Exception {
         assertComplete(groups, killed);
     }
 
@@ -48,20 +48,20 @@ class UpgradeTest {
         String name = "/first-release/" + archive(groups, killed);
         try (InputStream archive =
                 Objects.requireNonNull(UpgradeTest.class.getResourceAsStream(name), name)) {
-            DirectoryArchive.read(archive, folder);
+            DirectoryArchive.read(archive, directory);
         }
-        Stored.Expected expected =
+        FirstReleaseData.Expected expected =
                 JsonMapper.shared()
                         .readValue(
-                                Files.readString(folder.resolve("expected.json")),
-                                Stored.Expected.class);
-        try (NodeProcess node = NodeProcess.start(folder, settings(groups))) {
-            assertThat(Files.readString(folder.resolve("data/identity"))).startsWith("format=3\n");
-            Stored.check(node, expected);
+                                Files.readString(directory.resolve("expected.json")),
+                                FirstReleaseData.Expected.class);
+        try (NodeProcess node = NodeProcess.start(directory, settings(groups))) {
+            assertThat(Files.readString(directory.resolve("data/identity"))).startsWith("format=3\n");
+            FirstReleaseData.check(node, expected);
             node.kill();
             node.restart();
-            Stored.checkRegistry(node, expected);
-            Stored.checkClient(node, folder.resolve("cache"));
+            FirstReleaseData.checkRegistry(node, expected);
+            FirstReleaseData.checkClient(node, directory.resolve("cache"));
         }
     }
 }

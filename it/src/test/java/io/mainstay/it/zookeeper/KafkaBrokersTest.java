@@ -2,8 +2,8 @@ package io.mainstay.it.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Examples;
-import io.mainstay.it.Program;
+import io.mainstay.it.ExamplePaths;
+import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
@@ -36,12 +36,12 @@ import java.util.Set;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class KafkaBrokersTest {
 
-    private static final Duration LONG = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int RECORDS = 200;
 
     private static final List<String> FLAGS = JavaProcess.quickStartFlags("256m");
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final List<Integer> ports = List.of(ReservedPorts.reserve(), ReservedPorts.reserve());
 
@@ -49,19 +49,19 @@ class KafkaBrokersTest {
         return "127.0.0.1:" + node.zooKeeperPort();
     }
 
-    /// @param copies of what the brokers note for themselves
-    private JavaProcess start(String zooKeeper, int broker, int copies) throws IOException {
-        Path properties = folder.resolve("broker-" + broker + ".properties");
+    /// @param replicationFactor of what the brokers note for themselves
+    private JavaProcess start(String zooKeeper, int broker, int replicationFactor) throws IOException {
+        Path properties = directory.resolve("broker-" + broker + ".properties");
         Files.write(
                 properties,
                 List.of(
                         "broker.id=" + broker,
                         "listeners=PLAINTEXT://127.0.0.1:" + ports.get(broker),
-                        "log.dirs=" + folder.resolve("broker-" + broker),
+                        "log.dirs=" + directory.resolve("broker-" + broker),
                         "zookeeper.connect=" + zooKeeper + "/kafka",
                         "zookeeper.session.timeout.ms=18000",
                         "zookeeper.connection.timeout.ms=120000",
-                        "offsets.topic.replication.factor=" + copies,
+                        "offsets.topic.replication.factor=" + replicationFactor,
                         "offsets.topic.num.partitions=1",
                         "group.initial.rebalance.delay.ms=0"));
         return JavaProcess.start(
@@ -69,10 +69,10 @@ class KafkaBrokersTest {
                         "broker-" + broker,
                         JavaProcess.sameJava(),
                         FLAGS,
-                        JavaProcess.classpathOf(Examples.kafkaZooKeeper()),
+                        JavaProcess.classpathOf(ExamplePaths.kafkaZooKeeper()),
                         "kafka.Kafka",
                         List.of(properties.toString()),
-                        folder.resolve("broker-" + broker + ".log")));
+                        directory.resolve("broker-" + broker + ".log")));
     }
 
     private Map<String, Object> client(Object... more) {
@@ -89,11 +89,11 @@ class KafkaBrokersTest {
     private static void awaitBrokers(Admin admin, int count) {
         Conditions.await(
                 count + " brokers",
-                LONG,
+                TIMEOUT,
                 () -> admin.describeCluster().nodes().get().size() == count);
     }
 
-    private void publishes(String topic) throws Exception {
+    private void produce(String topic) throws Exception {
         try (KafkaProducer<String, String> producer =
                 new KafkaProducer<>(
                         client("acks", "all"), new StringSerializer(), new StringSerializer())) {
@@ -103,7 +103,7 @@ class KafkaBrokersTest {
         }
     }
 
-    private void consumes(String topic) {
+    private void consume(String topic) {
         Set<String> found = new HashSet<>();
         try (KafkaConsumer<String, String> consumer =
                 new KafkaConsumer<>(
@@ -113,7 +113,7 @@ class KafkaBrokersTest {
             consumer.subscribe(List.of(topic));
             Conditions.await(
                     "all records of " + topic,
-                    LONG,
+                    TIMEOUT,
                     () -> {
                         for (ConsumerRecord<String, String> record :
                                 consumer.poll(Duration.ofMillis(200))) {
@@ -128,32 +128,32 @@ class KafkaBrokersTest {
     @Test
     void brokersServeWhileTheirZooKeeperAndTheirControllerAreKilled() throws Exception {
         List<JavaProcess> brokers = new ArrayList<>();
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"))) {
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"))) {
             brokers.add(start(address(node), 0, 2));
             brokers.add(start(address(node), 1, 2));
             try (Admin admin = Admin.create(client())) {
                 awaitBrokers(admin, 2);
                 admin.createTopics(List.of(new NewTopic("before", 2, (short) 2))).all().get();
-                publishes("before");
-                consumes("before");
+                produce("before");
+                consume("before");
 
                 node.kill();
-                publishes("before");
+                produce("before");
                 node.restart();
                 admin.createTopics(List.of(new NewTopic("after", 2, (short) 2))).all().get();
-                publishes("after");
+                produce("after");
 
                 int controller = admin.describeCluster().controller().get().id();
                 brokers.get(controller).kill();
                 awaitBrokers(admin, 1);
-                publishes("after");
+                produce("after");
                 admin.createTopics(List.of(new NewTopic("alone", 1, (short) 1))).all().get();
-                publishes("alone");
-                consumes("alone");
+                produce("alone");
+                consume("alone");
                 brokers.set(controller, start(address(node), controller, 2));
                 awaitBrokers(admin, 2);
                 assertThat(admin.listTopics().names().get()).contains("before", "after", "alone");
-                consumes("after");
+                consume("after");
             }
         } finally {
             brokers.forEach(JavaProcess::close);
@@ -162,22 +162,22 @@ class KafkaBrokersTest {
 
     @Test
     void aBrokerMovesFromAZooKeeperWithItsTopics() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"))) {
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"))) {
             try (TestingServer zooKeeper = new TestingServer();
                     JavaProcess broker = start(zooKeeper.getConnectString(), 0, 1);
                     Admin admin = Admin.create(client())) {
                 awaitBrokers(admin, 1);
                 admin.createTopics(List.of(new NewTopic("old", 2, (short) 1))).all().get();
-                publishes("old");
+                produce("old");
                 broker.terminate();
-                Program.Ended copied =
-                        new Program(folder)
+                CliRunner.Result copied =
+                        new CliRunner(directory)
                                 .run(
                                         Map.of(
                                                 "MAINSTAY_SERVER",
                                                 node.httpUrl(),
                                                 "XDG_CONFIG_HOME",
-                                                folder.toString()),
+                                                directory.toString()),
                                         "znode",
                                         "import",
                                         zooKeeper.getConnectString());
@@ -186,9 +186,9 @@ class KafkaBrokersTest {
             try (JavaProcess broker = start(address(node), 0, 1);
                     Admin admin = Admin.create(client())) {
                 awaitBrokers(admin, 1);
-                consumes("old");
+                consume("old");
                 admin.createTopics(List.of(new NewTopic("new", 2, (short) 1))).all().get();
-                publishes("new");
+                produce("new");
                 assertThat(broker.isAlive()).isTrue();
             }
         }

@@ -41,14 +41,14 @@ class OtherLanguagesTest {
                     "retry",
                     "watchers");
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
 
     @BeforeAll
     static void start() {
         node =
                 NodeProcess.start(
-                        folder.resolve("node"),
+                        directory.resolve("node"),
                         // The password "test", which kazoo's tests know.
                         "zookeeper.super-digest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=");
     }
@@ -64,15 +64,15 @@ class OtherLanguagesTest {
 
     @Test
     void aProgramInCWorks() throws Exception {
-        needs(Path.of("/usr/include/zookeeper/zookeeper.h"), "libzookeeper-mt-dev");
-        Path program = folder.resolve("client");
+        assumeInstalled(Path.of("/usr/include/zookeeper/zookeeper.h"), "libzookeeper-mt-dev");
+        Path program = directory.resolve("client");
         run(List.of("gcc", "-o", "" + program, "" + copy("client.c"), "-lzookeeper_mt"));
         assertThat(run(List.of("" + program, address()))).contains("all is well");
     }
 
     @Test
     void kazooPassesItsOwnTests() throws Exception {
-        needs(KAZOO, "python3-kazoo, python3-pytest, python3-objgraph");
+        assumeInstalled(KAZOO, "python3-kazoo, python3-pytest, python3-objgraph");
         List<String> command =
                 new ArrayList<>(List.of("" + PYTHON, "" + copy("kazoo_suite.py"), address()));
         Stream.concat(
@@ -82,7 +82,7 @@ class OtherLanguagesTest {
         assertThat(run(command)).contains(" passed").doesNotContain(" failed");
     }
 
-    private static void needs(Path file, String packages) {
+    private static void assumeInstalled(Path file, String packages) {
         boolean there = Files.exists(file);
         if (!there && "true".equals(System.getenv("MAINSTAY_CI"))) {
             throw new AssertionError(file + " is missing; CI installs " + packages);
@@ -93,7 +93,7 @@ class OtherLanguagesTest {
     private static Path copy(String resource) throws IOException {
         try (InputStream source =
                 OtherLanguagesTest.class.getResourceAsStream("/zookeeper/" + resource)) {
-            Path copy = folder.resolve(resource);
+            Path copy = directory.resolve(resource);
             Files.write(copy, source.readAllBytes());
             return copy;
         }
@@ -101,10 +101,10 @@ class OtherLanguagesTest {
 
     /// What it says, if it ends well.
     private static String run(List<String> command) throws IOException, InterruptedException {
-        Path log = Files.createTempFile(folder, "run", ".log");
+        Path log = Files.createTempFile(directory, "run", ".log");
         Process process =
                 new ProcessBuilder(command)
-                        .directory(folder.toFile())
+                        .directory(directory.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start();

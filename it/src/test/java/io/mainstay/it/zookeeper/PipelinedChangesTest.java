@@ -3,7 +3,7 @@ package io.mainstay.it.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.it.zookeeper.differential.WireClient;
+import io.mainstay.it.zookeeper.differential.ZooKeeperWireClient;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
@@ -29,31 +29,31 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /// A client sends changes without waiting for their answers, and the node cannot take them all.
 class PipelinedChangesTest {
 
-    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir Path home;
 
     /// Three times the bytes that a tree has under way at most.
     @Test
-    void whoSendsTooMuchIsHeldBack() throws Exception {
+    void clientThatSendsTooMuchIsThrottled() throws Exception {
         int changes = 220;
         byte[] data = new byte[900_000];
-        Queue<Code> answers = new ConcurrentLinkedQueue<>();
+        Queue<Code> responses = new ConcurrentLinkedQueue<>();
         try (NodeProcess node = NodeProcess.start(home);
                 ZooKeeper client =
                         new ZooKeeper("127.0.0.1:" + node.zooKeeperPort(), 40_000, _ -> {})) {
-            Conditions.await("a session", SOON, () -> client.getState().isConnected());
+            Conditions.await("a session", TIMEOUT, () -> client.getState().isConnected());
             client.create("/large", data, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             for (int version = 0; version < changes; version++) {
                 client.setData(
                         "/large",
                         data,
                         version,
-                        (code, _, _, _) -> answers.add(Code.get(code)),
+                        (code, _, _, _) -> responses.add(Code.get(code)),
                         null);
             }
-            Conditions.await("all answers", SOON, () -> answers.size() == changes);
-            assertThat(answers).containsOnly(Code.OK);
+            Conditions.await("all answers", TIMEOUT, () -> responses.size() == changes);
+            assertThat(responses).containsOnly(Code.OK);
         }
     }
 
@@ -61,32 +61,32 @@ class PipelinedChangesTest {
         return new CreateRequest(path, new byte[0], Ids.OPEN_ACL_UNSAFE, 0);
     }
 
-    private static boolean exists(WireClient client, String path) throws IOException {
-        return client.ask(OpCode.exists, new ExistsRequest(path, false)).header().getErr() == 0;
+    private static boolean exists(ZooKeeperWireClient client, String path) throws IOException {
+        return client.call(OpCode.exists, new ExistsRequest(path, false)).header().getErr() == 0;
     }
 
     /// A full disk takes deletions, and sessions that come back.
     @Test
-    void aDeletionDoesNotHappenBehindACreationThatWasRefused() throws Exception {
+    void deleteIsNotAppliedAfterARejectedCreate() throws Exception {
         ConnectResponse session;
         try (NodeProcess node = NodeProcess.start(home);
-                WireClient client = new WireClient(node.zooKeeperPort())) {
-            session = client.greet(0, new byte[16], 0);
-            client.ask(OpCode.create, creation("/old"));
+                ZooKeeperWireClient client = new ZooKeeperWireClient(node.zooKeeperPort())) {
+            session = client.handshake(0, new byte[16], 0);
+            client.call(OpCode.create, creation("/old"));
         }
         DeleteRequest deletion = new DeleteRequest("/old", -1);
         try (NodeProcess node = NodeProcess.start(home, "disk.watermark-bytes=1024GiB");
-                WireClient first = new WireClient(node.zooKeeperPort());
-                WireClient second = new WireClient(node.zooKeeperPort())) {
-            first.greet(session.getSessionId(), session.getPasswd(), 0);
+                ZooKeeperWireClient first = new ZooKeeperWireClient(node.zooKeeperPort());
+                ZooKeeperWireClient second = new ZooKeeperWireClient(node.zooKeeperPort())) {
+            first.handshake(session.getSessionId(), session.getPasswd(), 0);
             first.sendAhead(OpCode.create, creation("/new"));
-            assertThatThrownBy(() -> first.ask(OpCode.delete, deletion))
+            assertThatThrownBy(() -> first.call(OpCode.delete, deletion))
                     .isInstanceOf(EOFException.class);
 
-            second.greet(session.getSessionId(), session.getPasswd(), 0);
+            second.handshake(session.getSessionId(), session.getPasswd(), 0);
             assertThat(exists(second, "/new")).isFalse();
             assertThat(exists(second, "/old")).isTrue();
-            second.ask(OpCode.delete, deletion);
+            second.call(OpCode.delete, deletion);
             assertThat(exists(second, "/old")).isFalse();
         }
     }

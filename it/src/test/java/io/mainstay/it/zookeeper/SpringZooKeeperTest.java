@@ -2,7 +2,7 @@ package io.mainstay.it.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.Examples;
+import io.mainstay.it.ExamplePaths;
 import io.mainstay.it.SpringProgram;
 import io.mainstay.testkit.NodeProcess;
 
@@ -25,14 +25,14 @@ class SpringZooKeeperTest {
 
     private static final String GREETING = "/config/greetings/greeting";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private SpringProgram launch(NodeProcess node, String name) {
         return SpringProgram.launch(
                 name,
-                Examples.springZooKeeper(),
+                ExamplePaths.springZooKeeper(),
                 "io.mainstay.example.zookeeper.GreetingsApplication",
-                folder,
+                directory,
                 "--spring.cloud.zookeeper.connect-string=" + address(node));
     }
 
@@ -45,7 +45,7 @@ class SpringZooKeeperTest {
             SpringProgram program, String kind, String what, Predicate<String> wanted) {
         program.await(
                 kind + ": " + what,
-                () -> !program.said(kind).isEmpty() && wanted.test(program.said(kind).getLast()));
+                () -> !program.linesAfter(kind).isEmpty() && wanted.test(program.linesAfter(kind).getLast()));
     }
 
     private static void awaitGreeting(SpringProgram program, String greeting) {
@@ -70,7 +70,7 @@ class SpringZooKeeperTest {
 
     @Test
     void applicationsFindEachOtherAndTheirConfiguration() throws Exception {
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"));
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 CuratorFramework client =
                         CuratorFrameworkFactory.newClient(address(node), new RetryForever(100))) {
             client.start();
@@ -81,7 +81,7 @@ class SpringZooKeeperTest {
                     awaitInstances(one, 2);
                     String both =
                             Collections.max(
-                                    one.said("instances"), Comparator.comparingInt(String::length));
+                                    one.linesAfter("instances"), Comparator.comparingInt(String::length));
                     assertThat(both.split(" ")).doesNotHaveDuplicates().hasSize(2);
                     awaitInstances(two, both);
                     node.kill();

@@ -40,7 +40,7 @@ import java.util.concurrent.TimeUnit;
 /// What applications do with a ZooKeeper, by its own client and by Curator.
 class StockZooKeeperClientTest {
 
-    private static final Duration SOON = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir static Path home;
     private static final int SECOND_TREE = ReservedPorts.reserve();
@@ -78,7 +78,7 @@ class StockZooKeeperClientTest {
                                 watcher.process(event);
                             }
                         });
-        assertThat(connected.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(connected.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         return client;
     }
 
@@ -108,7 +108,7 @@ class StockZooKeeperClientTest {
     void manyLargeZnodesAreReadAtOnce() throws Exception {
         byte[] data = new byte[900_000];
         data[data.length - 1] = 7;
-        BlockingQueue<byte[]> answers = new LinkedBlockingQueue<>();
+        BlockingQueue<byte[]> responses = new LinkedBlockingQueue<>();
         try (ZooKeeper client = client(event -> {})) {
             client.create("/large", data, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             for (int i = 0; i < 200; i++) {
@@ -120,17 +120,17 @@ class StockZooKeeperClientTest {
                         "/large",
                         false,
                         (code, path, context, read, stat) ->
-                                answers.add(read == null ? new byte[0] : read),
+                                responses.add(read == null ? new byte[0] : read),
                         null);
             }
             for (int i = 0; i < 200; i++) {
-                assertThat(answers.poll(SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo(data);
+                assertThat(responses.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(data);
             }
         }
     }
 
     @Test
-    void treesAreApart() throws Exception {
+    void treesAreIsolated() throws Exception {
         try (ZooKeeper first = client(event -> {});
                 ZooKeeper second = client("127.0.0.1:" + SECOND_TREE, event -> {})) {
             create(second, "/apart", CreateMode.PERSISTENT);
@@ -145,7 +145,7 @@ class StockZooKeeperClientTest {
     }
 
     @Test
-    void monitorsAskAsTheyAskAnAdminServer() throws Exception {
+    void adminServerCommandsAreServed() throws Exception {
         try (ZooKeeper client = client(event -> {})) {
             create(client, "/seen", CreateMode.EPHEMERAL);
             assertThat(TestHttp.get(node.httpUrl() + "/commands/mntr").body())
@@ -161,7 +161,7 @@ class StockZooKeeperClientTest {
     }
 
     @Test
-    void severalChangesAreOne() throws Exception {
+    void multiIsAtomic() throws Exception {
         try (ZooKeeper client = client(event -> {})) {
             List<Op> good =
                     List.of(
@@ -192,7 +192,7 @@ class StockZooKeeperClientTest {
     }
 
     @Test
-    void watchesTellOfWhatOthersDo() throws Exception {
+    void watchesReportChangesByOtherClients() throws Exception {
         BlockingQueue<String> told = new LinkedBlockingQueue<>();
         Watcher watcher = (WatchedEvent event) -> told.add(event.getType() + " " + event.getPath());
         try (ZooKeeper ann = client(watcher);
@@ -219,7 +219,7 @@ class StockZooKeeperClientTest {
     }
 
     @Test
-    void whatEndsWithASessionEndsWithIt() throws Exception {
+    void ephemeralStateIsRemovedWithItsSession() throws Exception {
         try (ZooKeeper ann = client(event -> {})) {
             ZooKeeper ben = client(event -> {});
             create(ben, "/ephemeral", CreateMode.EPHEMERAL);
@@ -247,7 +247,7 @@ class StockZooKeeperClientTest {
                 long session = client.getSessionId();
                 killed.kill();
                 killed.restart();
-                assertThat(back.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                assertThat(back.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
                 assertThat(client.getSessionId()).isEqualTo(session);
                 assertThat(client.exists("/kept", false).getEphemeralOwner()).isEqualTo(session);
             }
@@ -272,7 +272,7 @@ class StockZooKeeperClientTest {
             try (CuratorCache cache = CuratorCache.build(one, "/cached")) {
                 cache.start();
                 two.create().creatingParentContainersIfNeeded().forPath("/cached/x", new byte[2]);
-                Awaitility.await().atMost(SOON).until(() -> cache.get("/cached/x").isPresent());
+                Awaitility.await().atMost(TIMEOUT).until(() -> cache.get("/cached/x").isPresent());
             }
         }
     }

@@ -7,7 +7,7 @@ import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.it.Program;
+import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
@@ -57,8 +57,8 @@ class ZnodeImportTest {
     @TempDir static Path home;
     private static NodeProcess node;
     private static Source source;
-    private static ZooKeeper there;
-    private static ZooKeeper here;
+    private static ZooKeeper sourceClient;
+    private static ZooKeeper nodeClient;
 
     /// A ZooKeeper in its fifth epoch, whose `myid` of 200 makes session ids negative.
     private static final class Source implements AutoCloseable {
@@ -102,14 +102,14 @@ class ZnodeImportTest {
         System.setProperty("zookeeper.forceSync", "no");
         node = NodeProcess.start(home.resolve("node"), "coordination.container-sweep-ms=100");
         source = new Source(home.resolve("source"));
-        there = owner(source.factory.getLocalPort());
-        here = owner(node.zooKeeperPort());
+        sourceClient = owner(source.factory.getLocalPort());
+        nodeClient = owner(node.zooKeeperPort());
     }
 
     @AfterAll
     static void stop() throws Exception {
-        here.close();
-        there.close();
+        nodeClient.close();
+        sourceClient.close();
         source.close();
         node.close();
     }
@@ -120,13 +120,13 @@ class ZnodeImportTest {
         return client;
     }
 
-    private static Program.Ended run(String... arguments) throws Exception {
+    private static CliRunner.Result run(String... arguments) throws Exception {
         String[] all =
                 Stream.concat(
                                 Stream.of("znode", "import", "--timeout=60"),
                                 Arrays.stream(arguments))
                         .toArray(String[]::new);
-        return new Program(home)
+        return new CliRunner(home)
                 .run(
                         Map.of(
                                 "MAINSTAY_SERVER",
@@ -137,7 +137,7 @@ class ZnodeImportTest {
     }
 
     private static void imports(String... arguments) throws Exception {
-        Program.Ended ended = run(arguments);
+        CliRunner.Result ended = run(arguments);
         assertThat(ended.exitCode()).as(ended.toString()).isZero();
     }
 
@@ -205,52 +205,52 @@ class ZnodeImportTest {
 
     @Test
     void aRunningZooKeeperIsCopiedWithAllStats() throws Exception {
-        create(there, "/live", CreateMode.PERSISTENT);
-        churn(there, "/live", new Random(1), 300);
-        create(there, "/live/queue", CreateMode.PERSISTENT);
+        create(sourceClient, "/live", CreateMode.PERSISTENT);
+        churn(sourceClient, "/live", new Random(1), 300);
+        create(sourceClient, "/live/queue", CreateMode.PERSISTENT);
         for (int i = 0; i < 20; i++) {
-            there.delete(create(there, "/live/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL), -1);
+            sourceClient.delete(create(sourceClient, "/live/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL), -1);
         }
-        there.setACL("/live/queue", readableByAll(), -1);
+        sourceClient.setACL("/live/queue", readableByAll(), -1);
 
-        Program.Ended masked = run(source.address(), "--path", "/live");
+        CliRunner.Result masked = run(source.address(), "--path", "/live");
         assertThat(masked.exitCode()).isEqualTo(1);
         assertThat(masked.err()).contains("masked");
-        assertThat(here.exists("/live", false)).isNull();
+        assertThat(nodeClient.exists("/live", false)).isNull();
 
         imports(source.address(), "--path", "/live", "--auth", OWNER);
-        assertThat(dump(here, "/live")).isEqualTo(dump(there, "/live"));
+        assertThat(dump(nodeClient, "/live")).isEqualTo(dump(sourceClient, "/live"));
         Stat next = new Stat();
         assertThat(
-                        here.create(
+                        nodeClient.create(
                                 "/live/queue/n-",
                                 DATA,
                                 OPEN_ACL_UNSAFE,
                                 CreateMode.PERSISTENT_SEQUENTIAL,
                                 next))
                 .isEqualTo("/live/queue/n-0000000020");
-        assertThat(next.getCzxid()).isGreaterThan(there.exists("/live/queue", false).getPzxid());
+        assertThat(next.getCzxid()).isGreaterThan(sourceClient.exists("/live/queue", false).getPzxid());
 
-        Program.Ended leftover = run(source.address(), "--path", "/live", "--auth", OWNER);
+        CliRunner.Result leftover = run(source.address(), "--path", "/live", "--auth", OWNER);
         assertThat(leftover.exitCode()).isEqualTo(6);
         assertThat(leftover.err()).contains("/live/queue/n-0000000020");
         imports(source.address(), "--path", "/live", "--auth", OWNER, "--prune");
-        assertThat(here.getChildren("/live/queue", false)).isEmpty();
+        assertThat(nodeClient.getChildren("/live/queue", false)).isEmpty();
     }
 
     @Test
     void ephemeralsWithNegativeSessionIdsAreLeftOutAndDeepPathsAreCopied() throws Exception {
-        assertThat(there.getSessionId()).isNegative();
-        create(there, "/deep", CreateMode.PERSISTENT);
-        create(there, "/deep/lock", CreateMode.EPHEMERAL);
+        assertThat(sourceClient.getSessionId()).isNegative();
+        create(sourceClient, "/deep", CreateMode.PERSISTENT);
+        create(sourceClient, "/deep/lock", CreateMode.EPHEMERAL);
         // Longer than a URL may be.
         String path = "/deep";
         for (int depth = 0; depth < 100; depth++) {
-            path = create(there, path + "/" + "a".repeat(200), CreateMode.PERSISTENT);
+            path = create(sourceClient, path + "/" + "a".repeat(200), CreateMode.PERSISTENT);
         }
         imports(source.address(), "--path", "/deep");
-        assertThat(here.exists("/deep/lock", false)).isNull();
-        assertThat(here.exists(path, false)).isEqualTo(there.exists(path, false));
+        assertThat(nodeClient.exists("/deep/lock", false)).isNull();
+        assertThat(nodeClient.exists(path, false)).isEqualTo(sourceClient.exists(path, false));
     }
 
     @Test
@@ -276,12 +276,12 @@ class ZnodeImportTest {
             expected = dump(client, "/files");
         }
         String data = directory.resolve("data").toString();
-        Program.Ended withoutLogs = run("--data-dir", data);
+        CliRunner.Result withoutLogs = run("--data-dir", data);
         assertThat(withoutLogs.exitCode()).isEqualTo(1);
         assertThat(withoutLogs.err()).contains("--data-log-dir");
 
         imports("--data-dir", data, "--data-log-dir", directory.resolve("logs").toString());
-        assertThat(dump(here, "/files")).isEqualTo(expected);
+        assertThat(dump(nodeClient, "/files")).isEqualTo(expected);
         for (String top : List.of("/kinds/in-snapshot", "/kinds/in-log")) {
             assertThat(
                             TestHttp.get(
@@ -291,29 +291,29 @@ class ZnodeImportTest {
                                                     + "-ttl")
                                     .body())
                     .contains("\"ttlMs\":3600000");
-            assertThat(here.exists(top + "-ephemeral", false)).isNull();
-            here.delete(top + "/child", -1);
+            assertThat(nodeClient.exists(top + "-ephemeral", false)).isNull();
+            nodeClient.delete(top + "/child", -1);
             Conditions.await(
-                    "the container is deleted", DEADLINE, () -> here.exists(top, false) == null);
+                    "the container is deleted", DEADLINE, () -> nodeClient.exists(top, false) == null);
         }
     }
 
     @Test
     void mergeKeepsLocalZnodesAndTheHigherCounter() throws Exception {
-        for (ZooKeeper client : List.of(there, here)) {
+        for (ZooKeeper client : List.of(sourceClient, nodeClient)) {
             create(client, "/merged", CreateMode.PERSISTENT);
         }
-        create(there, "/merged/theirs", CreateMode.PERSISTENT);
-        there.setData("/merged", null, -1);
+        create(sourceClient, "/merged/theirs", CreateMode.PERSISTENT);
+        sourceClient.setData("/merged", null, -1);
         for (int i = 0; i < 3; i++) {
-            create(here, "/merged/n-", CreateMode.PERSISTENT_SEQUENTIAL);
+            create(nodeClient, "/merged/n-", CreateMode.PERSISTENT_SEQUENTIAL);
         }
-        Stat local = here.exists("/merged/n-0000000002", false);
+        Stat local = nodeClient.exists("/merged/n-0000000002", false);
         imports(source.address(), "--path", "/merged", "--merge");
-        assertThat(here.getChildren("/merged", false)).hasSize(4).contains("theirs");
-        assertThat(here.exists("/merged/n-0000000002", false)).isEqualTo(local);
-        assertThat(here.getData("/merged", false, null)).isNull();
-        assertThat(create(here, "/merged/n-", CreateMode.PERSISTENT_SEQUENTIAL))
+        assertThat(nodeClient.getChildren("/merged", false)).hasSize(4).contains("theirs");
+        assertThat(nodeClient.exists("/merged/n-0000000002", false)).isEqualTo(local);
+        assertThat(nodeClient.getData("/merged", false, null)).isNull();
+        assertThat(create(nodeClient, "/merged/n-", CreateMode.PERSISTENT_SEQUENTIAL))
                 .isEqualTo("/merged/n-0000000003");
     }
 
@@ -339,15 +339,15 @@ class ZnodeImportTest {
                     "--data-log-dir=" + directory.resolve("logs"),
                     "--path=" + path);
         }
-        create(here, "/limited/b", CreateMode.PERSISTENT);
-        assertThatThrownBy(() -> create(here, "/limited/c", CreateMode.PERSISTENT))
+        create(nodeClient, "/limited/b", CreateMode.PERSISTENT);
+        assertThatThrownBy(() -> create(nodeClient, "/limited/c", CreateMode.PERSISTENT))
                 .isInstanceOf(KeeperException.QuotaExceededException.class);
     }
 
     @Test
     void aDataDirectoryThatIsStillWrittenFailsTheImport() throws Exception {
-        create(there, "/busy", CreateMode.PERSISTENT);
-        FutureTask<Program.Ended> running =
+        create(sourceClient, "/busy", CreateMode.PERSISTENT);
+        FutureTask<CliRunner.Result> running =
                 new FutureTask<>(
                         () ->
                                 run(
@@ -356,7 +356,7 @@ class ZnodeImportTest {
                                         "--path=/busy"));
         Thread.startVirtualThread(running);
         while (!running.isDone()) {
-            there.setData("/busy", DATA, -1);
+            sourceClient.setData("/busy", DATA, -1);
         }
         assertThat(running.get().exitCode()).isNotZero();
         // A record that is being written may look corrupt.

@@ -26,11 +26,11 @@ import java.util.regex.Pattern;
 /// A server that is stopped is killed here: what clients were told has to outlive that.
 public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
 
-    private static final Duration BOUND = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Pattern VOTERS = Pattern.compile("\"voters\"\\s*:\\s*\\[([^\\]]*)\\]");
 
     /// Raft groups whose members are all nodes: one for all, and eight of services.
-    private static final int WHOLE_GROUPS = 9;
+    private static final int CLUSTER_WIDE_GROUPS = 9;
 
     private static final Pattern SERVER = Pattern.compile("server\\.\\d+");
 
@@ -42,7 +42,7 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
     private record Started(Path home, NodeProcess node, String peerAddress) {}
 
     /// Whether several servers of a test are a cluster of nodes from now on; if not, they are ZooKeeper's.
-    public static void takeClusters(boolean taken) {
+    public static void useNodeClusters(boolean taken) {
         TestingZooKeeperServer.hasZooKeeperServerEmbedded = !taken;
     }
 
@@ -54,9 +54,9 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
             List<Integer> ensemble = clientPorts(wanted.buildProperties());
             Started before = STARTED.get(port);
             if (before != null && Files.isDirectory(before.home)) {
-                again(before.node, ensemble);
+                restart(before.node, ensemble);
             } else {
-                first(spec, wanted.buildConfig(), ensemble);
+                startFirstTime(spec, wanted.buildConfig(), ensemble);
             }
         } catch (Exception e) {
             throw new FailedServerStartException(e);
@@ -82,15 +82,15 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
     }
 
     /// A node is ready once it reaches enough of the others, which may be about to start.
-    private static void again(NodeProcess node, List<Integer> ensemble)
+    private static void restart(NodeProcess node, List<Integer> ensemble)
             throws InterruptedException {
         Thread start = Thread.ofPlatform().start(node::restart);
         if (alive(ensemble).size() + 1 > ensemble.size() / 2) {
-            start.join(BOUND);
+            start.join(TIMEOUT);
         }
     }
 
-    private void first(InstanceSpec spec, QuorumPeerConfig limits, List<Integer> ensemble)
+    private void startFirstTime(InstanceSpec spec, QuorumPeerConfig limits, List<Integer> ensemble)
             throws IOException, InterruptedException {
         Path home = spec.getDataDirectory().toPath().resolve("node");
         String address = "127.0.0.1:" + spec.getQuorumPort();
@@ -111,7 +111,7 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
         STARTED.put(port, new Started(home, node, address));
         if (others.size() + 1 == ensemble.size()) {
             Conditions.await(
-                    "a cluster of " + ensemble.size(), BOUND, () -> allVote(node, ensemble.size()));
+                    "a cluster of " + ensemble.size(), TIMEOUT, () -> allVote(node, ensemble.size()));
         }
     }
 
@@ -121,7 +121,7 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
         while (groups.find()) {
             whole += groups.group(1).split(",", -1).length == nodes ? 1 : 0;
         }
-        return whole >= WHOLE_GROUPS;
+        return whole >= CLUSTER_WIDE_GROUPS;
     }
 
     @Override

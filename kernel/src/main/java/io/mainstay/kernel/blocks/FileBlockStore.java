@@ -21,11 +21,13 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Blocks of one state machine in files, `<directory>/<number>.blocks` and a copy of each, see [TwinFiles], with [#BLOCKS] slots that are written once, in
-/// order.
+/// Blocks of one state machine in files, `<directory>/<number>.blocks` and a copy of each, see
+/// [MirroredBlockFile], with [#BLOCKS] slots that are written once, in order.
 ///
-/// A handle is file number × slots + slot + 1. A file goes when nothing in it is used and a snapshot that does without it is durable; a start begins a new
-/// file, with a number that no member has ever used: so others can take copies beside their own. Apply thread only, but for [#get].
+/// A handle is file number × slots + slot + 1. A file goes when nothing in it is used and a
+/// snapshot that does without it is durable; a start begins a new file, with a number that no
+/// member has ever used: so others can take copies beside their own. Apply thread only, but for
+/// [#get].
 public final class FileBlockStore implements BlockStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileBlockStore.class);

@@ -50,7 +50,7 @@ final class MirroredBlockFile {
 
     private boolean deleted;
 
-    /// @param opened runs, on any thread, when a file was opened
+    /// @param onOpen runs, on any thread, when a file was opened
     MirroredBlockFile(Disk disk, String directory, long number, Runnable onOpen) {
         this.disk = disk;
         this.directory = directory;

@@ -18,7 +18,7 @@ public record AdvertisedPeerAddress(String host, int port) {
         return host.isEmpty() ? withPort(localAddressFor(target.address()), port) : withDefaultPort(host);
     }
 
-    /// As `wanted` says it, with this node's port if it has none.
+    /// As `address` says it, with this node's port if it has none.
     ///
     /// @throws IOException if no port is free
     public String withDefaultPort(String address) throws IOException {

@@ -23,12 +23,14 @@ final class BootstrapEndpoint {
         this.machine = machine;
     }
 
-    /// @param told with whom this node is to be in one cluster; null: it answers nobody who asks for that
+    /// @param seeds with whom this node is to be in one cluster; null: it answers nobody who asks
+    ///     for that
     void setSeedNodes(@Nullable SeedNodes seeds) {
         seedNodes = seeds;
     }
 
-    /// @param authority's fingerprint, by which this side of a connection is certified from here on
+    /// @param caFingerprint's fingerprint, by which this side of a connection is certified from
+    ///     here on
     void setCaFingerprint(byte[] caFingerprint) {
         fingerprint = caFingerprint;
     }

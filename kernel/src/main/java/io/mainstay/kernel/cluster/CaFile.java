@@ -34,7 +34,7 @@ final class CaFile {
         }
     }
 
-    /// @param encoded by [Authority#encode]
+    /// @param encoded by [ClusterCa#encode]
     static void write(Disk disk, byte[] encoded) throws IOException {
         String tempFile = FILE + ".tmp";
         try (Disk.File file = disk.open(tempFile, true)) {

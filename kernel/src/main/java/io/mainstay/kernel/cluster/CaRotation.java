@@ -147,7 +147,7 @@ final class CaRotation {
     }
 
     private interface Condition {
-        /// @param trusted as [OwnKeys#trusted] says it
+        /// @param trusted as [NodeKeyManager#trustedCas] says it
         boolean test(List<String> trusted);
     }
 

@@ -57,7 +57,7 @@ final class CertificateIssuer {
     }
 
     /// @param uri its alternative name
-    /// @param title for people who look at it
+    /// @param displayName for people who look at it
     static X509Certificate issueNodeCertificate(
             ClusterCa ca, PublicKey key, String uri, String displayName, Instant now, Instant notAfter)
             throws GeneralSecurityException {

@@ -88,7 +88,7 @@ public final class ClusterManager implements AutoCloseable {
     ///
     /// @param name of the node, as its people named it
     /// @param release that runs, as users know it
-    /// @param invites whether it may have others
+    /// @param peersEnabled whether it may have others
     public static ClusterManager open(Platform platform, String name, String release, boolean peersEnabled)
             throws IOException {
         ClusterManager cluster =
@@ -97,11 +97,13 @@ public final class ClusterManager implements AutoCloseable {
         return cluster;
     }
 
-    /// How the groups of this data directory are opened. An empty one becomes a member of the cluster at `to`, which is asked once; a node that is a member already
-    /// just starts, so the same command line is good for both.
+    /// How the groups of this data directory are opened. An empty one becomes a member of the
+    /// cluster at `to`, which is asked once; a node that is a member already just starts, so the
+    /// same command line is good for both.
     ///
     /// @param to null: the node founds its own cluster, or goes on with what it is
-    /// @param together with whom an empty directory is to be in one cluster if `to` is null; who is in a cluster lets them in. Waits for them
+    /// @param seeds with whom an empty directory is to be in one cluster if `to` is null; who is in
+    ///     a cluster lets them in. Waits for them
     /// @param own where the others are to reach this node, see [#ownAddress]
     /// @param base what the node is configured with
     /// @param replicas whether it gets copies of what queues hold
@@ -180,7 +182,7 @@ public final class ClusterManager implements AutoCloseable {
         return joined;
     }
 
-    /// Says what fails together with this node, before it is [#started].
+    /// Says what fails together with this node, before it is [#onStarted].
     public void setZone(String name) {
         zone = name;
     }
@@ -231,12 +233,13 @@ public final class ClusterManager implements AutoCloseable {
         return link.displayName(node);
     }
 
-    /// Says which nodes are given raft groups to lead. Call before [#started].
+    /// Says which nodes are given raft groups to lead. Call before [#onStarted].
     public synchronized void setLeaderFitness(LeaderFitness byNode) {
         fitness = byNode;
     }
 
-    /// Whether at most `most` of the members that may have copies of queues have a number up to that of this node, which may, too.
+    /// Whether at most `max` of the members that may have copies of queues have a number up to that
+    /// of this node, which may, too.
     public boolean isAmongFirstDataNodes(int max) {
         int self = Check.present(groups, "the groups are not open").nodeId();
         int rank = VoterPlan.dataNodeCandidates(machine.members().byNode().values()).indexOf(self);
@@ -296,9 +299,10 @@ public final class ClusterManager implements AutoCloseable {
         }
     }
 
-    /// The groups are served. Tells the cluster where this node is, and looks after the voters of the groups that are led here.
+    /// The groups are served. Tells the cluster where this node is, and looks after the voters of
+    /// the groups that are led here.
     ///
-    /// @param heads where clients are served, `host:port` by the head's name
+    /// @param listeners where clients are served, `host:port` by the head's name
     public synchronized void onStarted(Map<String, String> listeners) {
         RaftGroups opened = Check.present(groups, "the groups are not open");
         clients = new TreeMap<>(listeners);
@@ -505,7 +509,8 @@ public final class ClusterManager implements AutoCloseable {
         return updateMember(node, member -> member.withDrained(drained));
     }
 
-    /// Has others take the place of a node: it leads nothing, and keeps its votes and copies until they have them. See [Member#leavingWhenOthersAre].
+    /// Has others take the place of a node: it leads nothing, and keeps its votes and copies until
+    /// they have them. See [ClusterMember#requiredRemainingNodes].
     ///
     /// @param others how many nodes must stay before it goes; 0: it stays itself
     /// @param losingData whether it may go though something is nowhere else

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /// @param name as its people named it (`node.id`)
 /// @param directory id of its data directory: an emptied one is another member
 /// @param address `host:port` at which the other nodes reach it
-/// @param clients see [#heads]
+/// @param clients see [#listeners]
 /// @param zone what fails together with it; empty if nobody said
 /// @param release that it runs, as users know it
 /// @param level the highest format level that it reads
@@ -44,7 +44,8 @@ public record ClusterMember(
     /// Among the names of heads, where earlier releases read it and pass it on: the node is to lead nothing. A start ends that.
     private static final String DRAINED_KEY = "drained";
 
-    /// As the value of that one: the node goes when this many others are there, and a start does not change it. See [#leavingWhenOthersAre].
+    /// As the value of that one: the node goes when this many others are there, and a start does
+    /// not change it. See [#requiredRemainingNodes].
     private static final String LEAVING_PREFIX = "leaving ";
 
     /// Behind the number: what only this node has may be lost.
@@ -53,7 +54,7 @@ public record ClusterMember(
     /// Likewise: ids of the raft groups that the node is to lead, with commas between them.
     private static final String LEADS_KEY = "leads";
 
-    /// Likewise: [Copies], in lower case.
+    /// Likewise: [ReplicaPreference], in lower case.
     private static final String REPLICAS_KEY = "copies";
 
     /// Whether people asked for copies of queues on a node.
@@ -66,7 +67,7 @@ public record ClusterMember(
         ELSEWHERE
     }
 
-    /// See [Copies].
+    /// See [ReplicaPreference].
     public ReplicaPreference replicaPreference() {
         String stored = clients.getOrDefault(REPLICAS_KEY, "");
         return Arrays.stream(ReplicaPreference.values())
@@ -126,7 +127,7 @@ public record ClusterMember(
         return isLeaving() ? this : with(DRAINED_KEY, drained ? "" : null);
     }
 
-    /// @param others see [#leavingWhenOthersAre]; 0: it stays
+    /// @param others see [#requiredRemainingNodes]; 0: it stays
     public ClusterMember withLeaving(int others, boolean losingData) {
         return with(DRAINED_KEY, others == 0 ? null : LEAVING_PREFIX + others + (losingData ? LOSING_SUFFIX : ""));
     }

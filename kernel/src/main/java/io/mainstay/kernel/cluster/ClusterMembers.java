@@ -16,8 +16,8 @@ import java.util.TreeMap;
 /// @param invitations by the hash of the token
 /// @param former data directories of members that have left, by raft id: voter sets still name them
 /// @param lastNode the highest id that was ever given
-/// @param authority see [MemberCommand.Authority]; null until somebody is invited
-/// @param otherAuthority see [MemberCommand.Authorities]; null most of the time
+/// @param authority see [MemberCommand.InitCa]; null until somebody is invited
+/// @param otherAuthority see [MemberCommand.RotateCa]; null most of the time
 public record ClusterMembers(
         SortedMap<Integer, ClusterMember> byNode,
         SortedMap<String, Invitation> invitations,

@@ -20,7 +20,7 @@ import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
 /// Moves the leadership of all raft groups off this node while it has an [Impairment]. That no
-/// other node hands one back is up to [VoterKeeper].
+/// other node hands one back is up to [VoterReconciler].
 ///
 /// It also rejects writes to a group once a majority of its voters is low on disk. Followers store
 /// whatever the leader sends, so they would otherwise use up the space that deletes need.

@@ -39,7 +39,7 @@ final class JoinHandler {
     private final Executor executor;
     private final @Nullable SharedSecret secret;
 
-    /// @param work makes keys, which takes too long for the threads that ask
+    /// @param executor makes keys, which takes too long for the threads that ask
     /// @param secret lets in who knows it; null: there is none
     JoinHandler(
             RaftGroups groups,
@@ -56,7 +56,7 @@ final class JoinHandler {
         this.executor = executor;
     }
 
-    /// @return a [JoinAnswer]; a failure carries a sentence for people
+    /// @return a [JoinResponse]; a failure carries a sentence for people
     CompletionStage<ByteBuffer> onJoinRequest(ByteBuffer request) {
         JoinRequest join;
         try {

@@ -5,7 +5,7 @@ import io.mainstay.common.FieldWriter;
 
 import java.nio.ByteBuffer;
 
-/// A node's request to join a cluster. The response is a [JoinAnswer].
+/// A node's request to join a cluster. The response is a [JoinResponse].
 ///
 /// @param token the secret of an invitation
 record JoinRequest(byte[] token, ClusterMember member) {

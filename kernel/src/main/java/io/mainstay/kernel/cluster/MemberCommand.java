@@ -32,7 +32,7 @@ public sealed interface MemberCommand {
 
     /// What proves who belongs to the cluster, made once, by whoever invites first.
     ///
-    /// @param secret as [Members#authority] gives it back
+    /// @param secret as [ClusterMembers#authority] gives it back
     record InitCa(byte[] secret) implements MemberCommand {}
 
     /// The authority is another one, or is about to be.

@@ -8,6 +8,6 @@ public sealed interface MemberOutcome {
 
     /// Nothing changed.
     ///
-    /// @param why a sentence for people
+    /// @param reason a sentence for people
     record Rejected(String reason) implements MemberOutcome {}
 }

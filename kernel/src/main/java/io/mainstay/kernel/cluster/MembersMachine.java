@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.CRC32C;
 
-/// The [Members], in `meta`.
+/// The [ClusterMembers], in `meta`.
 public final class MembersMachine implements StateMachine<MemberCommand, MemberOutcome> {
 
     /// Tokens end by themselves; more than these are nobody's need.
@@ -38,7 +38,8 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
         return view;
     }
 
-    /// Has `changed` run on the apply thread whenever [#members] says something else; it must return at once.
+    /// Has `listener` run on the apply thread whenever [#members] says something else; it must
+    /// return at once.
     public void addListener(Runnable listener) {
         listeners.add(listener);
     }

@@ -82,7 +82,8 @@ final class MembershipCheck {
         return link.isRejectedBy(node) ? RemovalProbeSchedule.LinkState.REJECTED : RemovalProbeSchedule.LinkState.UNREACHABLE;
     }
 
-    /// Begins with an empty token, as no invitation does, and a number of its own: see [Greeting#question].
+    /// Begins with an empty token, as no invitation does, and a number of its own: see
+    /// [SeedStatus#encodeRequest].
     static final int REQUEST_TYPE = 2;
 
     /// Encodes the request that checks whether a data directory was removed from the cluster.
@@ -90,7 +91,7 @@ final class MembershipCheck {
         return new FieldWriter(64).bytes(new byte[0]).number(REQUEST_TYPE).text(directoryId).finish();
     }
 
-    /// @param question behind its number
+    /// @param request behind its number
     static ByteBuffer encodeResponse(FieldReader request, ClusterMembers members) {
         return new FieldWriter(16).flag(members.former().containsValue(request.text())).finish();
     }

@@ -149,8 +149,8 @@ final class NodeKeyManager {
         }
     }
 
-    /// @param secret the authority of the cluster
-    /// @param second another one whose certificates are good, too
+    /// @param encodedCa the authority of the cluster
+    /// @param encodedOtherCa another one whose certificates are good, too
     private void syncWithCa(byte[] encodedCa, byte @Nullable [] encodedOtherCa, boolean due, RaftGroups groups)
             throws GeneralSecurityException, IOException {
         PeerKeys current = keys;

@@ -19,7 +19,7 @@ final class RemovalProbeSchedule {
     /// For a silent one while this node hears a leader, and so is hardly the one that was taken out.
     private static final int PROBE_INTERVAL_TICKS_WITH_LEADER = 30;
 
-    /// @param looks in a row at which it was so
+    /// @param ticks in a row at which it was so
     private record StateDuration(LinkState state, int ticks) {}
 
     private final Map<Integer, StateDuration> peerStates = new HashMap<>();

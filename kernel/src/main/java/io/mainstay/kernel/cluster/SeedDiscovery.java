@@ -14,7 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// How an empty directory finds its cluster without an invitation: it asks all other [FirstNodes], again and again.
+/// How an empty directory finds its cluster without an invitation: it asks all other [SeedNodes],
+/// again and again.
 ///
 /// | the others | this node |
 /// |---|---|
@@ -48,7 +49,7 @@ final class SeedDiscovery {
 
     /// Waits for as long as it takes.
     ///
-    /// @return whether this node is in a cluster through `entry`; if not, it is to found one
+    /// @return whether this node is in a cluster through `joiner`; if not, it is to found one
     boolean discoverAndJoin(Joiner joiner) throws IOException {
         while (true) {
             List<String> waitReasons = new ArrayList<>();

@@ -19,8 +19,9 @@ public record SeedNodes(List<String> addresses, String own, SharedSecret secret)
 
     /// @param nodes as people list them; empty: the node is to find nobody by itself
     /// @param secret that all of them have
-    /// @param own where this node is reached; without a host it is found among `nodes` by the addresses of this machine
-    /// @param usualPort of a node that is listed without one
+    /// @param own where this node is reached; without a host it is found among `nodes` by the
+    ///     addresses of this machine
+    /// @param defaultPort of a node that is listed without one
     /// @throws IOException with a sentence for people
     public static @Nullable SeedNodes of(
             List<String> nodes, String secret, AdvertisedPeerAddress own, int defaultPort) throws IOException {

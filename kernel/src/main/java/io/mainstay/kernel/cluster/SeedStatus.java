@@ -10,7 +10,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What one of the [FirstNodes] answers another that asks how far it is.
+/// What one of the [SeedNodes] answers another that asks how far it is.
 ///
 /// @param cluster its id; empty while it has none
 /// @param nodes the list that it was told
@@ -36,7 +36,7 @@ record SeedStatus(State state, String cluster, List<String> nodes) {
         }
     }
 
-    /// Of the question, see [Standing#QUESTION] for another one.
+    /// Of the question, see [MembershipCheck#REQUEST_TYPE] for another one.
     static final int REQUEST_TYPE = 1;
 
     static final int NONCE_BYTES = 32;

@@ -65,7 +65,7 @@ public final class VoterPlan {
         return nextChange(members, reachable, voters, Integer.MAX_VALUE);
     }
 
-    /// As above, for a group that has `most` voters at most.
+    /// As above, for a group that has `maxVoters` voters at most.
     static @Nullable Change nextChange(
             Collection<ClusterMember> members, Set<Integer> reachable, List<Integer> voters, int maxVoters) {
         List<Integer> ids = members.stream().map(ClusterMember::node).sorted().toList();
@@ -128,9 +128,10 @@ public final class VoterPlan {
         }
     }
 
-    /// Who leaves votes until enough others do, and nobody's copy goes before the next one is whole.
+    /// Who leaves votes until enough others do, and nobody's copy goes before the next one is
+    /// whole.
     ///
-    /// @param stay how many voters stay
+    /// @param remainingCount how many voters stay
     private static @Nullable Change nextReplacementStep(
             List<Integer> leaving, List<Integer> candidates, int remainingCount, int targetVoters) {
         if (remainingCount >= targetVoters) {
@@ -139,7 +140,7 @@ public final class VoterPlan {
         return candidates.isEmpty() ? null : new Change(candidates.getFirst(), true);
     }
 
-    /// Nodes that do not [leave][Member#isLeaving], in the order of their ids.
+    /// Nodes that do not [leave][ClusterMember#isLeaving], in the order of their ids.
     public static List<Integer> remainingNodes(Collection<ClusterMember> members) {
         return members.stream()
                 .filter(member -> !member.isLeaving())
@@ -159,7 +160,8 @@ public final class VoterPlan {
         return nodes < 4 ? nodes : voterCount(nodes);
     }
 
-    /// Voters that may lead: all but those that are [drained][Member#isDrained], if any others are left.
+    /// Voters that may lead: all but those that are [drained][ClusterMember#isDrained], if any
+    /// others are left.
     static List<Integer> eligibleLeaders(Collection<ClusterMember> members, List<Integer> voters) {
         List<Integer> drained =
                 members.stream().filter(ClusterMember::isDrained).map(ClusterMember::node).toList();
@@ -167,12 +169,13 @@ public final class VoterPlan {
         return eligible.isEmpty() ? voters : eligible;
     }
 
-    /// Who is to lead a group: its voters take turns by its number, so that no node leads more than one group above another. What a voter that may not lead would have is
-    /// spread over the others, and nothing else changes its place.
+    /// Who is to lead a group: its voters take turns by its number, so that no node leads more than
+    /// one group above another. What a voter that may not lead would have is spread over the
+    /// others, and nothing else changes its place.
     ///
-    /// @param turn of the group among those that are to be spread, from 0 on
+    /// @param index of the group among those that are to be spread, from 0 on
     /// @param voters of the group
-    /// @param able those of them that may lead, at least one
+    /// @param eligible those of them that may lead, at least one
     static int preferredLeader(int index, Collection<Integer> voters, Collection<Integer> eligible) {
         List<Integer> all = voters.stream().sorted().toList();
         int first = all.get(index % all.size());

@@ -51,7 +51,7 @@ final class VoterReconciler {
     /// The worst recent [ImpairmentFailover#severity] of a node, and when it was last seen.
     private record Impaired(int severity, long at) {}
 
-    /// By node. An entry stays for [#STEADY_NANOS], so that a disk which hovers at its watermark
+    /// By node. An entry stays for [#STABLE_NANOS], so that a disk which hovers at its watermark
     /// does not move leaders back and forth.
     private final Map<Integer, Impaired> impaired = new HashMap<>();
 

@@ -17,7 +17,7 @@ final class ApplyTaskQueue {
     }
 
     /// @param offset that has to be applied before, -1 for none
-    /// @param failed told why instead, if that does not happen in this process
+    /// @param onFailure told why instead, if that does not happen in this process
     void add(long offset, Runnable action, Consumer<String> onFailure) {
         waiting.add(new Task(offset, action, onFailure));
     }

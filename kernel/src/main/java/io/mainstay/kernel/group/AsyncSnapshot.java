@@ -21,7 +21,7 @@ final class AsyncSnapshot {
     /// Bytes of the log since the snapshot before it.
     final long logBytes;
 
-    /// See [Machines#bodiesNeededFrom], at its moment.
+    /// See [StateMachineSet#payloadsNeededFrom], at its moment.
     final long payloadsFrom;
 
     private volatile boolean cancelled;
@@ -38,7 +38,7 @@ final class AsyncSnapshot {
         this.payloadsFrom = payloadsFrom;
     }
 
-    /// @param then runs on the writer's thread at the end
+    /// @param onDone runs on the writer's thread at the end
     void start(Threads threads, String group, SnapshotStore snapshots, FrozenState state, Runnable onDone) {
         writer =
                 threads.start(

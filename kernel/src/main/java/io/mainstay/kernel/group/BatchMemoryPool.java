@@ -4,8 +4,9 @@ import org.apache.kafka.common.memory.MemoryPool;
 
 import java.nio.ByteBuffer;
 
-/// Memory for the batches that a group's engine makes: a new buffer for each, as large as the batch will be, because [GroupLog] keeps it as it is. A pool would
-/// want its buffers back, and each batch would be copied out of them. Driver thread.
+/// Memory for the batches that a group's engine makes: a new buffer for each, as large as the batch
+/// will be, because [JournalRaftLog] keeps it as it is. A pool would want its buffers back, and
+/// each batch would be copied out of them. Driver thread.
 final class BatchMemoryPool implements MemoryPool {
 
     /// Of the engine's own control records, of which the largest names all voters.

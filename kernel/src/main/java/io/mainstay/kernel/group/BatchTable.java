@@ -156,7 +156,8 @@ final class BatchTable {
         return low;
     }
 
-    /// Numbers of up to [#RUN] batches. They are written before `size`, which makes them visible.
+    /// Numbers of up to [#PAGE_SIZE] batches. They are written before `size`, which makes them
+    /// visible.
     private static final class Page {
 
         private final long[] baseOffsets = new long[PAGE_SIZE];
@@ -222,7 +223,7 @@ final class BatchTable {
                             null);
         }
 
-        /// @param from see [#endingFrom]
+        /// @param from see [#ceiling]
         void onApplied(long lastOffset, int from) {
             int at = ceiling(lastOffset, from);
             BatchRef[] cachedBatches = inMemory;

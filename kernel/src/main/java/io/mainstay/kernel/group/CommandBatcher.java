@@ -138,9 +138,11 @@ public final class CommandBatcher<R> {
         }
     }
 
-    /// For who can hold its clients back in place of having them refused: whether a command is welcome now.
+    /// For who can hold its clients back in place of having them refused: whether a command is
+    /// welcome now.
     ///
-    /// @param later runs once when it is again, if this says no; on the group's apply or driver thread, or on one that asks
+    /// @param onCapacity runs once when it is again, if this says no; on the group's apply or
+    ///     driver thread, or on one that asks
     public boolean hasCapacity(Runnable onCapacity) {
         return pending.hasCapacity(onCapacity);
     }
@@ -155,10 +157,12 @@ public final class CommandBatcher<R> {
         add(level, command, Mode.PROPOSE, done);
     }
 
-    /// As [#submit(int,ByteBuffer,boolean,Consumer)], for a command that is large: it is written where the log takes it from, which spares a copy.
+    /// As [#submit(int,ByteBuffer,boolean,Consumer)], for a command that is large: it is written
+    /// where the log takes it from, which spares a copy.
     ///
     /// @param bytes of the command
-    /// @param written writes so many bytes into the buffer that it gets, at once and without an error: others wait
+    /// @param writer writes so many bytes into the buffer that it gets, at once and without an
+    ///     error: others wait
     public void submit(int level, int bytes, Consumer<ByteBuffer> writer, Consumer<R> done) {
         add(level, bytes, writer, Mode.SUBMIT, null, done);
     }
@@ -170,10 +174,11 @@ public final class CommandBatcher<R> {
     }
 
     /// Submits a large command whose body stays in the journal: no member loads it to apply the
-    /// command, see [StateMachine#decodeWithBody].
+    /// command, see [StateMachine#decodeWithPayload].
     ///
     /// @param head at most [LargeCommands#MAX_HEAD_BYTES]; copied
-    /// @param body called at once if there is memory for `bodyBytes`, else never; nobody may change
+    /// @param payload called at once if there is memory for `payloadBytes`, else never; nobody may
+    ///     change
     ///     the buffer that it returns afterwards
     public void submitWithPayload(
             int level,
@@ -184,8 +189,8 @@ public final class CommandBatcher<R> {
         addLarge(level, head, true, payloadBytes, payload, Mode.SUBMIT, null, done);
     }
 
-    /// As [#submitWithBody], under the conditions of [#propose]. For background work that writes one
-    /// body at a time: it is never rejected for lack of memory, so clients cannot starve it.
+    /// As [#submitWithPayload], under the conditions of [#propose]. For background work that writes
+    /// one body at a time: it is never rejected for lack of memory, so clients cannot starve it.
     public void proposeWithPayload(int level, ByteBuffer head, ByteBuffer payload, Consumer<R> done) {
         addLarge(level, head, true, payload.remaining(), () -> payload, Mode.PROPOSE, null, done);
     }

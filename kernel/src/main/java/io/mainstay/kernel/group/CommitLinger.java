@@ -55,7 +55,7 @@ final class CommitLinger implements GroupCommit {
     /// Clients were answered since the driver asked last.
     private boolean repliesSent;
 
-    /// See [#untilExpected]; in the past if the driver does not come by itself.
+    /// See [#nanosUntilExpected]; in the past if the driver does not come by itself.
     private long expectedAt;
 
     private boolean closed;
@@ -67,7 +67,7 @@ final class CommitLinger implements GroupCommit {
         this.expectedAt = lastCommitAt;
     }
 
-    /// @param most that a command waits for others; zero: none does
+    /// @param maxDelay that a command waits for others; zero: none does
     synchronized void setMaxDelay(Duration maxDelay) {
         maxDelayNanos = maxDelay.toNanos();
     }
@@ -122,7 +122,8 @@ final class CommitLinger implements GroupCommit {
         return commands >= target || bytes >= TARGET_BYTES;
     }
 
-    /// Nanoseconds until [#commit] has something to do: 0 or less if it has, `Long.MAX_VALUE` if nothing waits.
+    /// Nanoseconds until [#commitIfDue] has something to do: 0 or less if it has, `Long.MAX_VALUE`
+    /// if nothing waits.
     synchronized long nanosUntilDue() {
         if (joined.isEmpty()) {
             return Long.MAX_VALUE;
@@ -130,8 +131,9 @@ final class CommitLinger implements GroupCommit {
         return isTargetReached() ? 0 : firstAt + maxDelayNanos - clock.nanoTime();
     }
 
-    /// As [#untilDue], for a driver that is certain to have a turn by then. After a crowd was answered that is soon, so the first who comes back need not wake it
-    /// just to have it keep the time.
+    /// As [#nanosUntilDue], for a driver that is certain to have a turn by then. After a crowd was
+    /// answered that is soon, so the first who comes back need not wake it just to have it keep the
+    /// time.
     synchronized long nanosUntilExpected() {
         long now = clock.nanoTime();
         if (repliesSent && target > 1) {

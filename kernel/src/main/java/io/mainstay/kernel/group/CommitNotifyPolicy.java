@@ -24,10 +24,11 @@ final class CommitNotifyPolicy {
         this.kind = kind;
     }
 
-    /// The follower asks for more: for how many milliseconds the leader may keep the news to itself; 0: it must not.
+    /// The follower asks for more: for how many milliseconds the leader may keep the news to
+    /// itself; 0: it must not.
     ///
     /// @param end of the follower's log
-    /// @param mayWait there will be news, and nobody here has submitted a command
+    /// @param mayDelay there will be news, and nobody here has submitted a command
     int maxDelayMs(long end, boolean mayDelay, long now) {
         if (kind == GroupKind.QUEUES) {
             return mayDelay ? DATA_GROUP_DELAY_MS : 0;

@@ -60,7 +60,8 @@ final class DirectoryUpgrade {
         return group.kind() == GroupKind.SERVICES || group.kind().isNodeLocal();
     }
 
-    /// After the journal was replayed into `parts`; when it returns the directory has the new format.
+    /// After the journal was replayed into `storage`; when it returns the directory has the new
+    /// format.
     void run(Map<Integer, GroupStorage> storage, InitialVoters initialVoters, StateMigration migration) throws IOException {
         LOG.info(
                 "the data directory is of an earlier release and is brought to format {}",

@@ -7,9 +7,9 @@ import io.mainstay.common.NumberedEnum;
 public enum Durability implements NumberedEnum {
     /// Committed on a synced majority and applied; the only level with outcomes of apply.
     QUORUM_FSYNC(0),
-    /// A majority has received it. For publishes only: answered [Outcome.Accepted].
+    /// A majority has received it. For publishes only: answered [ProposalOutcome.Accepted].
     QUORUM_MEMORY(1),
-    /// The leader has synced it. For publishes only: answered [Outcome.Accepted].
+    /// The leader has synced it. For publishes only: answered [ProposalOutcome.Accepted].
     LEADER_FSYNC(2),
     /// The leader has appended it, given it to its operating system and applied it, which it may on one voter only: there nothing is waited for but entries of
     /// other levels in front of it. With more voters the same as [#QUORUM_FSYNC]. For what may be lost with the memory of the operating system, and is

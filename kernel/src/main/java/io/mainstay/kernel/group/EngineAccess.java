@@ -43,9 +43,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// The one place that reaches into the engine's package: its constructor with an injected queue, memory pool and random source is
-/// package-private, and one upstream defect is cured from outside ([#cutControlRecords]). An upgrade of Kafka that changes what is used fails
-/// here.
+/// The one place that reaches into the engine's package: its constructor with an injected queue,
+/// memory pool and random source is package-private, and one upstream defect is cured from outside
+/// ([#rewindControlRecords]). An upgrade of Kafka that changes what is used fails here.
 final class EngineAccess {
 
     /// What a member may be asked to speak.
@@ -228,7 +228,8 @@ final class EngineAccess {
         LAST_SENT.setVolatile(contextOf(client, listener), (BatchReader<?>) new UnboundedBatchReader());
     }
 
-    /// The reverse of [#withholdCommits]: a member learns that it leads only when its listener has everything before.
+    /// The reverse of [#pauseCommits]: a member learns that it leads only when its listener has
+    /// everything before.
     ///
     /// @param committedEnd what lies before counts as handed over
     static void resumeCommits(

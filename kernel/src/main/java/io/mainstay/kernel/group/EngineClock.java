@@ -21,8 +21,9 @@ final class EngineClock implements Time {
 
     private long readAtNanos;
 
-    /// @param silenceMs for which a follower waits for its leader
-    /// @param timeoutFactor how many times slower than the clock this time runs, which stretches all timeouts
+    /// @param fetchTimeoutMs for which a follower waits for its leader
+    /// @param timeoutFactor how many times slower than the clock this time runs, which stretches
+    ///     all timeouts
     EngineClock(Clock clock, int fetchTimeoutMs, IntSupplier timeoutFactor) {
         this.timeoutFactor = timeoutFactor;
         this.readAtNanos = clock.nanoTime();

@@ -80,7 +80,7 @@ public final class ForceNewCluster {
     /// Durable on return.
     ///
     /// @param journal just opened, of a node that does not run; it is the caller's to close
-    /// @param queueGroups of a directory that has none
+    /// @param dataGroups of a directory that has none
     public static void run(Platform platform, Journal journal, int dataGroups) throws IOException {
         ForceNewCluster directory = new ForceNewCluster(platform, journal);
         NodeIdentity newIdentity = directory.identity.withNewClusterId(platform, dataGroups);

@@ -13,8 +13,9 @@ import java.util.Set;
 
 /// Proposals that other members sent to this one, which leads. Driver thread only.
 ///
-/// Each is taken in the term that it was sent for and in no other, and once: who sent it learns what became of it from the log, see [Submissions], and hears
-/// from here only that it was not taken.
+/// Each is taken in the term that it was sent for and in no other, and once: who sent it learns
+/// what became of it from the log, see [ProposalForwarder], and hears from here only that it was
+/// not taken.
 final class ForwardedProposalHandler {
 
     /// Processes whose numbers are remembered: far more than there are members, as each may have started anew in this term.

@@ -174,7 +174,8 @@ final class GroupApplier {
         }
     }
 
-    /// As much of a [#round] as is [quick][StateMachine#isQuick]; returns true if a whole one has to follow.
+    /// As much of a [#applyRound] as is [quick][StateMachine#isCheapToApply]; returns true if a
+    /// whole one has to follow.
     boolean applyCheapRound() {
         if (stopped) {
             return false;
@@ -391,19 +392,21 @@ final class GroupApplier {
         snapshotScheduler.close();
     }
 
-    /// The journal position from which on this group's bodies need it; `otherwise` if they do not, or the group is out of service.
+    /// The journal position from which on this group's bodies need it; `fallback` if they do not,
+    /// or the group is out of service.
     long oldestPayloadPosition(long fallback) {
         return stopped || group.isFenced() ? fallback : payloads.oldestPosition(fallback);
     }
 
-    /// See [StateMachine#bodyBytes()].
+    /// See [StateMachine#livePayloadBytes()].
     long livePayloadBytes() {
         return stopped || group.isFenced() ? 0 : machines.livePayloadBytes();
     }
 
-    /// Finds out what of the oldest records with bodies is needed, and gives them up if that is nothing.
+    /// Finds out what of the oldest records with bodies is needed, and gives them up if that is
+    /// nothing.
     ///
-    /// @param most bytes of records, but for the first
+    /// @param max bytes of records, but for the first
     RelocationStep planRelocation(long max) {
         try {
             List<PayloadRecord> records = payloads.oldestRecords(nextOffset - 1, max);
@@ -467,7 +470,7 @@ final class GroupApplier {
         return new PayloadTransferRange(range, end, nextOffset - 1, releaseOffset, payloads);
     }
 
-    /// See [SnapshotTaking#keepFiles(OffsetAndEpoch)].
+    /// See [SnapshotScheduler#pinFiles(OffsetAndEpoch)].
     @Nullable Map<String, Long> pinFiles(OffsetAndEpoch snapshot) throws IOException {
         return snapshotScheduler.pinFiles(snapshot);
     }

@@ -4,15 +4,19 @@ import io.mainstay.platform.Clock;
 
 import java.util.concurrent.TimeUnit;
 
-/// The time of one group: its entries are stamped with it, and what is due is judged by it. Nodes' clocks differ, by minutes if nobody looks after them; a
-/// message that may live for a minute must not die because another node leads its queue from now on.
+/// The time of one group: its entries are stamped with it, and what is due is judged by it. Nodes'
+/// clocks differ, by minutes if nobody looks after them; a message that may live for a minute must
+/// not die because another node leads its queue from now on.
 ///
-/// Each member carries the time on from the last stamp that it heard of a leader. Who leads brings it to its own clock so slowly that nobody notices: by
-/// [#SLEW] of the time that passes. It never goes back.
+/// Each member carries the time on from the last stamp that it heard of a leader. Who leads brings
+/// it to its own clock so slowly that nobody notices: by [#SLEW_DIVISOR] of the time that passes.
+/// It never goes back.
 ///
-/// A lone voter has no other clock to be compared with: if its clock is ahead, the machine has slept, or it was off, and that time has passed.
+/// A lone voter has no other clock to be compared with: if its clock is ahead, the machine has
+/// slept, or it was off, and that time has passed.
 ///
-/// Written by the driver ([#stamp]) and the apply thread ([#heard]); read by any thread.
+/// Written by the driver ([#nextTimestamp]) and the apply thread ([#onEntryApplied]); read by any
+/// thread.
 class GroupClock {
 
     /// A twentieth: a clock that is a minute off is met after twenty minutes.
@@ -23,7 +27,8 @@ class GroupClock {
     /// What the time was at one moment of the monotonic clock.
     ///
     /// @param nanos Unix time in nanoseconds
-    /// @param carried whether a leader was heard in this process: if not, nobody knows how long the last stamp is ago
+    /// @param continuous whether a leader was heard in this process: if not, nobody knows how long
+    ///     the last stamp is ago
     private record Anchor(long nanos, long atNanos, boolean continuous) {}
 
     private volatile Anchor anchor;
@@ -35,7 +40,7 @@ class GroupClock {
 
     /// Unix time in milliseconds, as this member knows it.
     ///
-    /// @param alone whether this member is the only voter
+    /// @param soleVoter whether this member is the only voter
     long nowMs(boolean soleVoter) {
         return TimeUnit.NANOSECONDS.toMillis(now(anchor, clock.nanoTime(), soleVoter));
     }

@@ -61,7 +61,8 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     private long releaseTo = -1;
     private long releaseWhenSynced;
 
-    /// Snapshots whose state is written, and the position that each waits for, see [HoldRules#snapshot].
+    /// Snapshots whose state is written, and the position that each waits for, see
+    /// [HoldRules#snapshotSyncPosition].
     private final Queue<PendingSnapshot> pendingSnapshots = new ArrayDeque<>();
 
     /// Behind the last entry that may be applied before it is synced, once it is written.
@@ -442,7 +443,8 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
-    /// @param behind what the log does not need lies before the oldest batch that it still needs, or this
+    /// @param position what the log does not need lies before the oldest batch that it still needs,
+    ///     or this
     private void scheduleRelease(long position) {
         // The group's own records were written again behind this; bodies may hold older segments,
         // and writing again would not free them.

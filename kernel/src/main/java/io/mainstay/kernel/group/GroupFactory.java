@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// What the groups of this node are put together from, at its start and again when one is rebuilt.
 ///
-/// @param asksOthers whether a piece of a snapshot is under way from another node: one at a time, for all groups
+/// @param snapshotFetchInFlight whether a piece of a snapshot is under way from another node: one
+///     at a time, for all groups
 record GroupFactory(
         RaftGroupsConfig config,
         Platform platform,

@@ -75,7 +75,8 @@ final class GroupRebuilder {
     private boolean closed;
 
     /// @param applier the group's first apply half
-    /// @param oneAtATime shared by all groups of the node: reading the journal is work for a disk
+    /// @param rebuildPermit shared by all groups of the node: reading the journal is work for a
+    ///     disk
     GroupRebuilder(
             LocalGroup group,
             GroupFactory factory,

@@ -72,12 +72,13 @@ final class GroupRunner {
         idleUntil = staysActive ? now : now + Math.min(wait, MAX_IDLE_NANOS);
     }
 
-    /// See [GroupApply#quickRound].
+    /// See [GroupApplier#applyCheapRound].
     boolean applyCheap() {
         return !ready || applier.applyCheapRound();
     }
 
-    /// Apply thread: true once, when the group is [served][LocalGroup#serves] for the first time or is [broken][#isBroken].
+    /// Apply thread: true once, when the group is [served][LocalGroup#isReady] for the first time
+    /// or is [broken][#isBroken].
     boolean becomesReady() {
         if (ready || !(group.isReady() || isBroken())) {
             return false;

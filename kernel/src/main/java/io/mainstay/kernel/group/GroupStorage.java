@@ -20,7 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 record GroupStorage(
         int id, SnapshotStore snapshots, JournalRaftLog log, JournalPayloadStore payloads, JournalStateStore store) {
 
-    /// @param founded whether the group began on this node: then it has a snapshot from the first moment
+    /// @param bootstrappedHere whether the group began on this node: then it has a snapshot from
+    ///     the first moment
     static GroupStorage open(
             int id,
             int nodeId,

@@ -43,9 +43,10 @@ class HoldRules {
         return voters == 1;
     }
 
-    /// Rule 5: a snapshot counts once the entries in it are synced; before that a power cut could take entries whose commands the snapshot holds.
+    /// Rule 5: a snapshot counts once the entries in it are synced; before that a power cut could
+    /// take entries whose commands the snapshot holds.
     ///
-    /// @param behind the position behind the last entry in it
+    /// @param position the position behind the last entry in it
     long snapshotSyncPosition(long position) {
         return position;
     }
@@ -55,24 +56,25 @@ class HoldRules {
         return voters / 2 + 1;
     }
 
-    /// Rule 6: a command that was submitted elsewhere is appended in the term for which it was sent and in no other, so that its sender can tell from the log that
-    /// it did not happen.
+    /// Rule 6: a command that was submitted elsewhere is appended in the term for which it was sent
+    /// and in no other, so that its sender can tell from the log that it did not happen.
     ///
-    /// @param leading the term that is led here, or -1
+    /// @param leaderTerm the term that is led here, or -1
     boolean acceptsTerm(int leaderTerm, int proposalTerm) {
         return leaderTerm == proposalTerm;
     }
 
     /// Rule 7: and once, however often it is sent.
     ///
-    /// @param taken whether it was taken in this term
+    /// @param seenBefore whether it was taken in this term
     boolean isDuplicate(boolean seenBefore) {
         return seenBefore;
     }
 
-    /// Rule 8: its sender sends it for another term when everything of the term before is applied here and it was not among it.
+    /// Rule 8: its sender sends it for another term when everything of the term before is applied
+    /// here and it was not among it.
     ///
-    /// @param shown the highest term of which something is applied
+    /// @param publishedTerm the highest term of which something is applied
     boolean isTermOver(int proposalTerm, int publishedTerm) {
         return proposalTerm < publishedTerm;
     }

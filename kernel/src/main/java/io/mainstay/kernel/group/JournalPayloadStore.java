@@ -18,12 +18,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/// [Bodies] of one group: the records with bodies that lie in the journal, whether the group's log still has them or not. Their ranges of addresses do not
-/// overlap.
+/// [PayloadStore] of one group: the records with bodies that lie in the journal, whether the
+/// group's log still has them or not. Their ranges of addresses do not overlap.
 ///
-/// At a start the journal's batches are noted as they are replayed; their addresses follow from the snapshot, which says how long the sequence
-/// was at its end. Blocks of moved bodies say themselves which range they stand for. From then on the apply thread, which alone changes anything, adds what
-/// it applies.
+/// At a start the journal's batches are noted as they are replayed; their addresses follow from the
+/// snapshot, which says how long the sequence was at its end. Blocks of moved bodies say themselves
+/// which range they stand for. From then on the apply thread, which alone changes anything, adds
+/// what it applies.
 final class JournalPayloadStore implements PayloadStore {
 
     private static final int MAX_RELOCATED_RECORDS = 4_096;
@@ -78,7 +79,7 @@ final class JournalPayloadStore implements PayloadStore {
     /// Ranges of addresses whose blocks are damaged.
     private final NavigableMap<Long, Long> corruptBlocks = new ConcurrentSkipListMap<>();
 
-    /// Where the first record lies, or [#NOWHERE].
+    /// Where the first record lies, or [#NO_POSITION].
     private volatile long oldest = NO_POSITION;
 
     private volatile @Nullable PayloadRepair repair;
@@ -94,7 +95,7 @@ final class JournalPayloadStore implements PayloadStore {
     /// The record that this thread has read last: who reads a backlog reads its neighbours next, and several do so at different places.
     private final ThreadLocal<@Nullable LoadedRecord> lastLoaded = new ThreadLocal<>();
 
-    /// @param own whether it is from the disk of this member
+    /// @param local whether it is from the disk of this member
     private record LoadedRecord(long start, long end, PayloadRecord.Content content, boolean local) {
         boolean covers(long address) {
             return address >= start && address < end;
@@ -320,12 +321,14 @@ final class JournalPayloadStore implements PayloadStore {
         }
     }
 
-    /// True now and then, when it is worth while to ask the machines what they need and to call [#forgetBefore].
+    /// True now and then, when it is worth while to ask the machines what they need and to call
+    /// [#evictBefore].
     boolean isEvictionDue() {
         return bytesSinceEviction >= EVICTION_BYTES || batchesSinceEviction >= evictionThreshold;
     }
 
-    /// What lies below `address` is not read soon: its bytes go from memory. It still holds the journal until [#dropBefore].
+    /// What lies below `address` is not read soon: its bytes go from memory. It still holds the
+    /// journal until [#releaseBefore].
     void evictBefore(long address) {
         bytesSinceEviction = 0;
         batchesSinceEviction = 0;
@@ -405,11 +408,12 @@ final class JournalPayloadStore implements PayloadStore {
         updateOldestPosition();
     }
 
-    /// The oldest record and those that follow it both in the journal and in the order of addresses, as far as a durable snapshot reaches; empty if it
-    /// cannot be said yet what is needed of them. Apply thread.
+    /// The oldest record and those that follow it both in the journal and in the order of
+    /// addresses, as far as a durable snapshot reaches; empty if it cannot be said yet what is
+    /// needed of them. Apply thread.
     ///
     /// @param appliedOffset the last one that was applied
-    /// @param most bytes of the records, but for the first
+    /// @param max bytes of the records, but for the first
     List<PayloadRecord> oldestRecords(long appliedOffset, long max) {
         List<PayloadRecord> run = new ArrayList<>();
         if (receiving || !received.isEmpty()) {
@@ -482,7 +486,8 @@ final class JournalPayloadStore implements PayloadStore {
         updateOldestPosition();
     }
 
-    /// The journal position from which on bodies are needed, or `otherwise` if there are none. Any thread.
+    /// The journal position from which on bodies are needed, or `fallback` if there are none. Any
+    /// thread.
     long oldestPosition(long fallback) {
         // In this order: what is received goes there before it is let go here.
         long position = Math.min(received.position(), oldest);

@@ -454,7 +454,7 @@ class JournalRaftLog implements RaftLog {
         highWatermark = Math.max(highWatermark, id.offset());
     }
 
-    /// The journal position that this log still needs, or `otherwise` if it is empty.
+    /// The journal position that this log still needs, or `fallback` if it is empty.
     long oldestPosition(long fallback) {
         BatchRef first = batches.first();
         return first == null ? fallback : first.recordEnd - first.bytes - RECORD_OVERHEAD_BYTES;

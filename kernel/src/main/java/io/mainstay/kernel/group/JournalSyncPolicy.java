@@ -25,9 +25,10 @@ final class JournalSyncPolicy {
         this.clock = clock;
     }
 
-    /// After the journal was flushed: the nanoseconds until a sync is due, 0 or less if it is; `Long.MAX_VALUE` if everything is synced.
+    /// After the journal was flushed: the nanoseconds until a sync is due, 0 or less if it is;
+    /// `Long.MAX_VALUE` if everything is synced.
     ///
-    /// @param wanted somebody waits for it
+    /// @param requested somebody waits for it
     long nanosUntilSync(boolean requested) {
         long end = journal.end();
         long synced = journal.synced();

@@ -57,7 +57,8 @@ final class LargeCommandReader {
         payloadBytes = 0;
     }
 
-    /// As [Machines#apply], for an entry that [belongs to a large command][Entry#isLarge].
+    /// As [StateMachineSet#apply], for an entry that [belongs to a large
+    /// command][LogEntryCodec#isLarge].
     boolean apply(
             long offset,
             long address,

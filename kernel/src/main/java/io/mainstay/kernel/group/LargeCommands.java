@@ -94,7 +94,7 @@ public final class LargeCommands {
         return bytes > chunkBytes;
     }
 
-    /// See [Bodies#chunks].
+    /// See [PayloadStore#chunks].
     List<Chunk> chunks(long address, int bytes) {
         List<Chunk> chunks = new ArrayList<>();
         long next = address;

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 /// The payload of a large command on its way into the log, see [LargeCommands].
 ///
 /// @param bytes from position 0 to the limit; never changed
-/// @param isBody true if the state machine gets the payload's address, false if it gets its bytes
+/// @param isStored true if the state machine gets the payload's address, false if it gets its bytes
 record LargePayload(ByteBuffer bytes, boolean isStored) {
 
     int length() {

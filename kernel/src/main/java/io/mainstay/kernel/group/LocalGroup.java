@@ -21,7 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
-/// What a group's driver half ([GroupEngine]) and apply half ([GroupApply]) share, and the door for everybody else.
+/// What a group's driver half ([GroupEngine]) and apply half ([GroupApplier]) share, and the door
+/// for everybody else.
 final class LocalGroup implements RaftGroup {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalGroup.class);
@@ -65,7 +66,7 @@ final class LocalGroup implements RaftGroup {
     /// See [#followers()]. Written by the driver.
     volatile List<ReplicaProgress> followers = List.of();
 
-    /// Something happened since the last turn of the driver's half, see [HostedGroup#rests].
+    /// Something happened since the last turn of the driver's half, see [GroupRunner#isIdle].
     volatile boolean active = true;
 
     /// The term whose leadership the listeners know of, -1 if none: everything of earlier terms is applied. Written by the apply thread.
@@ -85,7 +86,7 @@ final class LocalGroup implements RaftGroup {
     /// Why nothing more of the log can be applied by this program, though nothing is wrong with it.
     private volatile @Nullable NewerFormatException newerFormat;
 
-    /// See [RaftGroups#writeUpTo].
+    /// See [RaftGroups#limitFormatLevel].
     volatile IntSupplier maxFormatLevel = () -> FormatLevel.NEWEST;
 
     private volatile boolean closed;
@@ -237,7 +238,7 @@ final class LocalGroup implements RaftGroup {
         return commit;
     }
 
-    /// Takes what was not [refused][#refusal].
+    /// Takes what was not [refused][#checkAdmission].
     void enqueue(Proposal proposal) {
         pendingBytes.addAndGet(proposal.bytes());
         proposals.add(proposal);
@@ -249,7 +250,7 @@ final class LocalGroup implements RaftGroup {
         wakeDriver();
     }
 
-    /// See [Refusals#of].
+    /// See [ProposalAdmission#checkAppend].
     ProposalOutcome.@Nullable Rejected checkAdmission(Proposal proposal, boolean freeing) {
         return admission.checkAppend(proposal, freeing);
     }
@@ -413,11 +414,11 @@ final class LocalGroup implements RaftGroup {
                 reason -> listeners.add(listener));
     }
 
-    /// Takes the group out of service; the others go on. What waits is answered here and by the next turns of the driver and the
-    /// apply thread, as one of them may be at work on it.
+    /// Takes the group out of service; the others go on. What waits is answered here and by the
+    /// next turns of the driver and the apply thread, as one of them may be at work on it.
     ///
-    /// @param what what failed, for the log
-    /// @param applying the offset of the entry that could not be applied, or -1
+    /// @param description what failed, for the log
+    /// @param failedOffset the offset of the entry that could not be applied, or -1
     void fence(String description, Throwable cause, long failedOffset) {
         fence(new Fence(description, cause, failedOffset, false));
     }
@@ -593,7 +594,7 @@ final class LocalGroup implements RaftGroup {
 
     /// Why a group is out of service.
     ///
-    /// @param applying the offset of the entry that could not be applied, or -1
-    /// @param forGood only a restart of the node may help
+    /// @param failedOffset the offset of the entry that could not be applied, or -1
+    /// @param permanent only a restart of the node may help
     record Fence(String activity, Throwable cause, long failedOffset, boolean permanent) {}
 }

@@ -10,15 +10,18 @@ import java.nio.ByteBuffer;
 ///  | level | zero | timeMs | count | origin | number | length (4) | machine (1) | level (1) | command bytes   |
 ///  +-------+------+--------+-------+--------+--------+--------------------------------------------------------+
 /// ```
-/// `level` is the [FormatLevel] of this header. `timeMs` is the [group's time][GroupTime] in Unix milliseconds, never decreasing. `origin` is the raft id of the
-/// node that sent the proposal to the leader and waits for the entry, `number` the one that it gave it: both zero if the leader made it itself.
+/// `level` is the [FormatLevel] of this header. `timeMs` is the [group's time][GroupClock] in Unix
+/// milliseconds, never decreasing. `origin` is the raft id of the node that sent the proposal to
+/// the leader and waits for the entry, `number` the one that it gave it: both zero if the leader
+/// made it itself.
 ///
-/// At level 1 there was neither: the header had 12 bytes, and where the level stands now was the zero at the head of an eight-byte time.
+/// At level 1 there was neither: the header had 12 bytes, and where the level stands now was the
+/// zero at the head of an eight-byte time.
 ///
-/// The entries of a [large command][LargeCommands] have level 5, and flags in the second byte:
-/// 1 if the payload stays in the journal as a body, 2 in the last entry. In place of `count` stands
-/// the number of payload bytes in the entries before. Behind the header is a chunk of the payload,
-/// or in the last entry the head as one command.
+/// The entries of a [large command][LargeCommands] have level 5, and flags in the second byte: 1 if
+/// the payload stays in the journal as a body, 2 in the last entry. In place of `count` stands the
+/// number of payload bytes in the entries before. Behind the header is a chunk of the payload, or
+/// in the last entry the head as one command.
 final class LogEntryCodec {
 
     static final int HEADER_BYTES = 24;

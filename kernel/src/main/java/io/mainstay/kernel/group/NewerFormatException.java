@@ -5,7 +5,7 @@ public final class NewerFormatException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /// @param what was read, and what can be
+    /// @param message was read, and what can be
     public NewerFormatException(String message) {
         super(message);
     }

@@ -12,15 +12,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// Who this data directory is: written at the first start, and again when a later release brings the directory to its own format. A directory that was
-/// emptied is somebody else.
+/// Who this data directory is: written at the first start, and again when a later release brings
+/// the directory to its own format. A directory that was emptied is somebody else.
 ///
-/// @param format of the directory: 1 and 2 kept the registry in the groups with queues, see [DirectoryUpgrade]
+/// @param format of the directory: 1 and 2 kept the registry in the groups with queues, see
+///     [DirectoryUpgrade]
 /// @param nodeId this node's id among voters, 1 and up: not the text `node.id` that people gave it
-/// @param queueGroups see [RaftGroupsConfig]; the next one likewise
-/// @param joined whether the cluster was there before the directory: its groups come from other members
-/// @param queuesFromOthers whether that holds for the groups with queues, since others have taken them over from a directory that founded its cluster
-/// @param queuesAnew whether what the journal has of these groups is to be forgotten with the next start: it was left here when others took them over
+/// @param dataGroups see [RaftGroupsConfig]; the next one likewise
+/// @param joined whether the cluster was there before the directory: its groups come from other
+///     members
+/// @param dataFromOthers whether that holds for the groups with queues, since others have taken
+///     them over from a directory that founded its cluster
+/// @param dataResetPending whether what the journal has of these groups is to be forgotten with the
+///     next start: it was left here when others took them over
 record NodeIdentity(
         int format,
         int nodeId,
@@ -102,7 +106,7 @@ record NodeIdentity(
         return stored;
     }
 
-    /// See [RaftGroups#queueGroups].
+    /// See [RaftGroups#dataGroups].
     static int dataGroups(Disk disk, int configured) throws IOException {
         if (!disk.exists(FILE)) {
             return configured;

@@ -15,7 +15,8 @@ final class PackedExtents implements PayloadSpan {
     /// A run is given up as a whole: it must not hold much of the journal.
     private static final int TARGET_BYTES = 64 << 10;
 
-    /// Of large batches, as topics have them by the million, it has so many all the same, up to [#MOST_BYTES].
+    /// Of large batches, as topics have them by the million, it has so many all the same, up to
+    /// [#MAX_BYTES].
     private static final int MIN_EXTENTS = 16;
 
     private static final int MAX_BYTES = 1 << 20;

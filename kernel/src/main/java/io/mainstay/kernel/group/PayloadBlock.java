@@ -9,15 +9,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// What was still needed of a range of addresses when older records were given up for it: a record of type
-/// [io.mainstay.kernel.journal.RecordType#BODIES], whose header has the range.
+/// What was still needed of a range of addresses when older records were given up for it: a record
+/// of type [io.mainstay.kernel.journal.RecordType#BODIES], whose header has the range.
 ///
 /// ```
 /// decidedAt (8) | count (4) | for each body: address (8), place behind this table (4) | bodies
 /// ```
 /// Big-endian, in order of address.
 ///
-/// @param decidedAt the last offset that was applied when it was decided what is needed: a state behind that asks for nothing else
+/// @param livenessOffset the last offset that was applied when it was decided what is needed: a
+///     state behind that asks for nothing else
 record PayloadBlock(long start, long end, long recordEnd, int dataBytes, long livenessOffset)
         implements PayloadRecord {
 
@@ -72,7 +73,7 @@ record PayloadBlock(long start, long end, long recordEnd, int dataBytes, long li
         }
     }
 
-    /// @param whole a payload
+    /// @param data a payload
     static ByteBuffer slice(ByteBuffer data, long address, int bytes) throws IOException {
         int count = data.getInt(Long.BYTES);
         int low = 0;

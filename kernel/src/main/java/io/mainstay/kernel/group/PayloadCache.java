@@ -9,7 +9,8 @@ final class PayloadCache {
     /// Bytes of the heap.
     static final long DEFAULT_MAX_BYTES = 64L << 20;
 
-    /// What a batch takes of the heap beside its bytes, with its places in the maps of [GroupBodies].
+    /// What a batch takes of the heap beside its bytes, with its places in the maps of
+    /// [JournalPayloadStore].
     private static final int OVERHEAD_BYTES = 256;
 
     /// Batches that share one place in the maps when their bytes are no longer here.
@@ -31,7 +32,7 @@ final class PayloadCache {
         this.extentsPerRun = extentsPerRun;
     }
 
-    /// See [PackedPieces].
+    /// See [PackedExtents].
     int extentsPerRun() {
         return extentsPerRun;
     }

@@ -29,7 +29,7 @@ final class PayloadExtent implements PayloadRecord {
     private volatile @Nullable IndexedBatch batch;
 
     /// @param lastOffset of the batch
-    /// @param batch what stays in memory until [#forget]
+    /// @param batch what stays in memory until [#evict]
     PayloadExtent(
             long start,
             long end,
@@ -116,7 +116,8 @@ final class PayloadExtent implements PayloadRecord {
                 : inMemory;
     }
 
-    /// See [Bodies#unchecked]. Where entries lie in a batch of several is known only to who reads all of it.
+    /// See [PayloadStore#unchecked]. Where entries lie in a batch of several is known only to who
+    /// reads all of it.
     @Override
     public @Nullable UncheckedRange unchecked(Journal journal, long address, int bytes) {
         int overhead = batchBytes - (int) (end - start);

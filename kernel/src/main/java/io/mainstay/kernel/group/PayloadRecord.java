@@ -32,7 +32,7 @@ sealed interface PayloadRecord extends PayloadSpan permits PayloadExtent, Payloa
     /// The record's payload, from memory or from the journal, which checks it.
     Content load(Journal journal) throws IOException;
 
-    /// See [Bodies#unchecked].
+    /// See [PayloadStore#unchecked].
     @Nullable UncheckedRange unchecked(Journal journal, long address, int bytes);
 
     static ByteBuffer read(PayloadRecord journalRecord, Journal journal) throws IOException {

@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One move of bodies from the front of the journal to its end: the oldest records of a group, what is needed of them, and the blocks that take their place.
-/// Each block stands for itself: it is right whether the others became durable or not. One thread at a time, see [Relocator].
+/// One move of bodies from the front of the journal to its end: the oldest records of a group, what
+/// is needed of them, and the blocks that take their place. Each block stands for itself: it is
+/// right whether the others became durable or not. One thread at a time, see [PayloadRelocator].
 final class PayloadRelocation {
 
     /// Bodies that are copied in one move.
@@ -28,7 +29,8 @@ final class PayloadRelocation {
     private long copiedBytes;
     private volatile boolean finished;
 
-    /// @param run records in order of address and of position, with no other of the group between them
+    /// @param records records in order of address and of position, with no other of the group
+    ///     between them
     PayloadRelocation(
             LocalGroup group,
             JournalPayloadStore payloads,

@@ -14,7 +14,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Keeps bodies that are needed long from holding the journal: those in its oldest records are written again at its end, and the records are given up.
+/// Keeps bodies that are needed long from holding the journal: those in its oldest records are
+/// written again at its end, and the records are given up.
 ///
 /// ```
 /// IDLE     apply thread: the journal is longer than it should be; what of the oldest records is needed?
@@ -23,13 +24,18 @@ import java.util.concurrent.TimeUnit;
 /// WRITTEN  driver: they are synced
 /// MOVING   apply thread: readers find them there; the driver lets the journal go
 /// ```
-/// With `S` for [RaftGroupsConfig#bodySpanBytes()] and `L` for the bytes of all bodies that the node's machines need, the journal is *too long* if it reaches
-/// back from its end by more than `S + 3 L`. A backlog that is consumed in the order in which it came is never copied, as it is nearly all that the journal holds;
-/// and where old bodies are copied again and again because others pass by, each turn of the journal brings more than `2 L` bytes of others for `L` copied ones.
-/// A body's address stays what it is, so no state changes and no member needs to do what another does.
+/// With `S` for [RaftGroupsConfig#payloadSpanBytes()] and `L` for the bytes of all bodies that the
+/// node's machines need, the journal is *too long* if it reaches back from its end by more than `S
+/// + 3 L`. A backlog that is consumed in the order in which it came is never copied, as it is
+/// nearly all that the journal holds; and where old bodies are copied again and again because
+/// others pass by, each turn of the journal brings more than `2 L` bytes of others for `L` copied
+/// ones. A body's address stays what it is, so no state changes and no member needs to do what
+/// another does.
 ///
-/// Nothing is given up before what replaces it is durable, and a journal is cut from its end: so after any crash each body is where it was, or at
-/// its new place, or at both. What is needed is decided behind a durable snapshot only, and a state that is older than the decision asks for nothing, see [BodyBlock].
+/// Nothing is given up before what replaces it is durable, and a journal is cut from its end: so
+/// after any crash each body is where it was, or at its new place, or at both. What is needed is
+/// decided behind a durable snapshot only, and a state that is older than the decision asks for
+/// nothing, see [PayloadBlock].
 final class PayloadRelocator {
 
     private static final Logger LOG = LoggerFactory.getLogger(PayloadRelocator.class);

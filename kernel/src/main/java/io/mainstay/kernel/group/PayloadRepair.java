@@ -33,7 +33,7 @@ final class PayloadRepair {
     private final BulkLink link;
     private final Supplier<List<Integer>> otherVoters;
 
-    /// @param others nodes with a vote in the group, but for this one
+    /// @param otherVoters nodes with a vote in the group, but for this one
     PayloadRepair(int group, PeerLink peers, Supplier<List<Integer>> otherVoters) {
         this.group = group;
         this.peers = peers;
@@ -44,7 +44,7 @@ final class PayloadRepair {
     /// What others have of a record.
     ///
     /// @param to where its addresses end
-    /// @param why it cannot be read here: thrown where nobody has it
+    /// @param cause it cannot be read here: thrown where nobody has it
     PayloadRecord.Content remoteContent(long to, IOException cause) {
         return new RemoteContent(to, cause);
     }

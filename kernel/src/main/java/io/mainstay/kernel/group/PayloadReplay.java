@@ -91,10 +91,11 @@ final class PayloadReplay {
         }
     }
 
-    /// The batches before `offset`, once, with their addresses. A snapshot that another member sent may be durable without the log that ends there: how far what
-    /// was replayed lies before it is not known then, and there are none.
+    /// The batches before `offset`, once, with their addresses. A snapshot that another member sent
+    /// may be durable without the log that ends there: how far what was replayed lies before it is
+    /// not known then, and there are none.
     ///
-    /// @param lengthThere of the sequence of all entries before `offset`
+    /// @param snapshotLength of the sequence of all entries before `offset`
     List<PackedExtents> takeBatches(long offset, long snapshotLength) {
         discardFrom(endOffset < offset ? 0 : offset);
         long shift = snapshotLength - length;

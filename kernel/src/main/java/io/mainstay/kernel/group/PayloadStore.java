@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// The bytes of commands that a group has applied, by address: payload is written once, into the journal, and read from there.
+/// The bytes of commands that a group has applied, by address: payload is written once, into the
+/// journal, and read from there.
 ///
-/// An *address* is a byte in the endless sequence of all entries of a group, the same on every member; a command learns its own when it is
-/// decoded, see [StateMachine#decode(int, ByteBuffer, long)]. What a machine still needs it says by [StateMachine#bodiesNeededFrom()].
+/// An *address* is a byte in the endless sequence of all entries of a group, the same on every
+/// member; a command learns its own when it is decoded, see [StateMachine#decode(int, ByteBuffer,
+/// long)]. What a machine still needs it says by [StateMachine#payloadsNeededFrom()].
 public interface PayloadStore {
 
     /// The bytes if they are in memory, else `null`. They are shared: not to be changed. Any thread.

@@ -6,14 +6,15 @@ import java.nio.ByteBuffer;
 /// What of a range of bodies another member needs.
 ///
 /// @param to the end of the range
-/// @param decidedAt the last offset that was applied
-/// @param letGoAt an offset whose state needs nothing of what was let go, though the state at `decidedAt` may; -1 if there is no such difference
+/// @param livenessOffset the last offset that was applied
+/// @param releaseOffset an offset whose state needs nothing of what was let go, though the state at
+///     `livenessOffset` may; -1 if there is no such difference
 record PayloadTransferRange(LivePayloads range, long to, long livenessOffset, long releaseOffset, JournalPayloadStore payloads) {
 
-    /// See [Supplies#BODIES]. Not on the kernel's threads.
+    /// See [SnapshotServer#PAYLOADS]. Not on the kernel's threads.
     ///
-    /// @param most bytes of the block, unless one body is larger
-    /// @param sound only what this disk has: nobody else is asked
+    /// @param max bytes of the block, unless one body is larger
+    /// @param localOnly only what this disk has: nobody else is asked
     /// @throws IOException if one of them was let go meanwhile, or cannot be read
     ByteBuffer read(int max, boolean localOnly) throws IOException {
         PayloadBlock.Builder block = new PayloadBlock.Builder(range.from());
@@ -41,7 +42,7 @@ record PayloadTransferRange(LivePayloads range, long to, long livenessOffset, lo
         return encodeResponse(reached, block, blockOffset);
     }
 
-    /// Encodes the response to [Supplies#BODIES] and [Supplies#COPIES].
+    /// Encodes the response to [SnapshotServer#PAYLOADS] and [SnapshotServer#REPAIR].
     static ByteBuffer encodeResponse(long reached, PayloadBlock.Builder block, long blockOffset) {
         ByteBuffer encoded = block.isEmpty() ? ByteBuffer.allocate(0) : block.encode(blockOffset);
         return ByteBuffer.allocate(Long.BYTES + encoded.remaining())

@@ -38,9 +38,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/// The network of one group: the engine's requests and answers as frames through the node's [Outbox]. Driver thread only.
+/// The network of one group: the engine's requests and answers as frames through the node's
+/// [RaftOutbox]. Driver thread only.
 ///
-/// A request whose node cannot be reached ends with an error body: an exception would cost the engine its whole request time-out.
+/// A request whose node cannot be reached ends with an error body: an exception would cost the
+/// engine its whole request time-out.
 final class PeerChannel implements NetworkChannel {
 
     /// How often a leader is asked for nothing of its snapshot.

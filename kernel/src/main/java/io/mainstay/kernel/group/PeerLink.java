@@ -5,9 +5,11 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Carries frames between the nodes of a cluster: questions, and the answers to them. It may lose, delay, repeat and reorder them; it never changes one.
+/// Carries frames between the nodes of a cluster: questions, and the answers to them. It may lose,
+/// delay, repeat and reorder them; it never changes one.
 ///
-/// What a frame says is the groups' own ([Frame]); a link adds what it needs around it (length, encryption, addresses).
+/// What a frame says is the groups' own ([RaftFrame]); a link adds what it needs around it (length,
+/// encryption, addresses).
 public interface PeerLink {
 
     /// The link of a node that has no peers.
@@ -35,7 +37,8 @@ public interface PeerLink {
     /// @return false if it is known that the node cannot be reached now: the frame was dropped
     boolean sendRequest(int node, ByteBuffer frame);
 
-    /// Hands over the answer to a question of `node`, as [#ask] does. It is dropped if `node` cannot get it any more: `node` knows that by itself.
+    /// Hands over the answer to a question of `node`, as [#sendRequest] does. It is dropped if
+    /// `node` cannot get it any more: `node` knows that by itself.
     void sendResponse(int node, ByteBuffer frame);
 
     /// Ids of the nodes that this one may have a link to, in their order. Any thread.

@@ -41,7 +41,7 @@ final class PendingBytesLimiter {
         }
     }
 
-    /// See [CommandBatcher#hasRoom].
+    /// See [CommandBatcher#hasCapacity].
     boolean hasCapacity(Runnable onCapacity) {
         if (!throttled && bytes.get() <= max / 2) {
             return true;

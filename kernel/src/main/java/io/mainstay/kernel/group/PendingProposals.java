@@ -11,8 +11,9 @@ final class PendingProposals {
     private final LocalGroup group;
     private final ConcurrentHashMap<Long, Pending> byOffset = new ConcurrentHashMap<>();
 
-    /// @param term the term in which it was appended: another term's entry at its offset means that it is lost
-    /// @param answered its proposer was told that it is accepted
+    /// @param term the term in which it was appended: another term's entry at its offset means that
+    ///     it is lost
+    /// @param acknowledged its proposer was told that it is accepted
     record Pending(Proposal proposal, int term, boolean acknowledged) {}
 
     PendingProposals(LocalGroup group) {
@@ -23,7 +24,7 @@ final class PendingProposals {
         byOffset.put(offset, new Pending(proposal, term, false));
     }
 
-    /// Who takes one has to [end][#end] it.
+    /// Who takes one has to [end][#complete] it.
     @Nullable Pending remove(long offset) {
         return byOffset.remove(offset);
     }

@@ -61,9 +61,10 @@ public final class Proposal {
                         .position(LogEntryCodec.HEADER_BYTES);
     }
 
-    /// A proposal that is written into a buffer which belongs to the caller again when the proposal is applied, or with [#moveTo].
+    /// A proposal that is written into a buffer which belongs to the caller again when the proposal
+    /// is applied, or with [#moveTo].
     ///
-    /// @param room of [#ROOM_BYTES] at most; whatever is in it is overwritten
+    /// @param buffer of [#MAX_BUFFER_BYTES] at most; whatever is in it is overwritten
     public Proposal(Durability durability, Completion completion, ByteBuffer buffer) {
         Check.that(buffer.capacity() <= MAX_BUFFER_BYTES, "a buffer of %d bytes", buffer.capacity());
         this.durability = durability;

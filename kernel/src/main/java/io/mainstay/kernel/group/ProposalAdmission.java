@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Why a member takes no proposal, in words for its client. Any thread.
 ///
-/// @param maxBytesUnderWay of proposals that are not answered
+/// @param maxPendingBytes of proposals that are not answered
 record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
 
     /// Why this member has nothing to do with a proposal, whoever leads; null if it has.

@@ -47,7 +47,7 @@ final class ProposalForwarder {
     /// The highest term of which something is applied and shown here. Written by the apply thread.
     private volatile int publishedTerm;
 
-    /// @param start any number
+    /// @param seed any number
     ProposalForwarder(LocalGroup group, RaftOutbox outbox, long maxBytes, long seed) {
         this.group = group;
         this.outbox = outbox;

@@ -17,11 +17,11 @@ import java.nio.charset.StandardCharsets;
 ///  | group | kind | api | version | correlation id| incarnation | body |
 ///  +-------+------+-----+---------+---------------+-------------+------+
 /// ```
-/// `incarnation` is the asker's, drawn at its start and sent back in the answer: an answer to an earlier life is not taken for one to this
-/// life, whose correlation ids begin again.
+/// `incarnation` is the asker's, drawn at its start and sent back in the answer: an answer to an
+/// earlier life is not taken for one to this life, whose correlation ids begin again.
 ///
 /// @param kind one of the constants below
-/// @param api what the engine asks or answers; 0 or 1 (no, yes) in a [#READ_ANSWER]
+/// @param api what the engine asks or answers; 0 or 1 (no, yes) in a [#LEADER_CHECK_RESPONSE]
 record RaftFrame(
         int group,
         byte kind,
@@ -42,13 +42,14 @@ record RaftFrame(
 
     static final byte LEADER_CHECK_RESPONSE = 4;
 
-    /// A proposal for the leader, see [Submissions]; its term stands where correlation ids do.
+    /// A proposal for the leader, see [ProposalForwarder]; its term stands where correlation ids
+    /// do.
     static final byte PROPOSAL = 5;
 
     /// The leader of that term did not take it.
     static final byte PROPOSAL_REJECTED = 6;
 
-    /// A member asks its leader what has to be applied before a read, see [ReadsElsewhere].
+    /// A member asks its leader what has to be applied before a read, see [FollowerReadIndex].
     static final byte READ_INDEX_REQUEST = 7;
 
     static final byte READ_INDEX_RESPONSE = 8;
@@ -107,7 +108,7 @@ record RaftFrame(
         return frame.flip();
     }
 
-    /// @param lowest the lowest number of which the sender has not heard yet
+    /// @param lowestPending the lowest number of which the sender has not heard yet
     /// @param incarnation of the sender
     static ByteBuffer proposal(
             int group,
@@ -193,7 +194,7 @@ record RaftFrame(
         return frame.putLong(number).put((byte) rejected.reason().number()).put(message).flip();
     }
 
-    /// What [#refusal] says, behind the number.
+    /// What [#rejection] says, behind the number.
     static ProposalOutcome.Rejected readRejection(ByteBuffer body) {
         ProposalOutcome.Reason reason = NumberedEnum.of(ProposalOutcome.Reason.class, body.get());
         return new ProposalOutcome.Rejected(reason, StandardCharsets.UTF_8.decode(body).toString());

@@ -19,10 +19,13 @@ public interface RaftGroup {
     /// Appends the proposal to the log if this node leads the group. Never blocks; the completion is called exactly once.
     void propose(Proposal proposal);
 
-    /// Brings the proposal into the log through whoever leads the group, and answers when this member has applied it: from then on its own views show it. While
-    /// there is no leader it waits, and a change of leader is no event: the outcome is [unknown][Outcome.Unknown] only if nothing was heard for ten seconds.
+    /// Brings the proposal into the log through whoever leads the group, and answers when this
+    /// member has applied it: from then on its own views show it. While there is no leader it
+    /// waits, and a change of leader is no event: the outcome is [unknown][ProposalOutcome.Unknown]
+    /// only if nothing was heard for ten seconds.
     ///
-    /// For what clients ask for. What a leader decides by itself is [proposed][#propose], since it may be wrong when another one leads.
+    /// For what clients ask for. What a leader decides by itself is [proposed][#propose], since it
+    /// may be wrong when another one leads.
     ///
     /// @param proposal of the level [Durability#QUORUM_FSYNC]
     /// @param freeing as in [#proposeFreeing]
@@ -38,10 +41,12 @@ public interface RaftGroup {
     /// when the disk watermark refuses others, and however many bytes are under way.
     void proposeFreeing(Proposal proposal);
 
-    /// The calling thread works in turns, as event loops do. What it proposes from now on to any group of this node it writes itself at the end of a turn, and if that is
-    /// little and quickly synced it applies it, too: completions and listeners run there. To wake other threads for a single change costs more than the change.
+    /// The calling thread works in turns, as event loops do. What it proposes from now on to any
+    /// group of this node it writes itself at the end of a turn, and if that is little and quickly
+    /// synced it applies it, too: completions and listeners run there. To wake other threads for a
+    /// single change costs more than the change.
     ///
-    /// @param endOfTurn runs a task on the calling thread, after its present turn
+    /// @param afterIteration runs a task on the calling thread, after its present turn
     default void enableInlineCommit(Executor afterIteration) {}
 
     /// The group commit of this node, for those who gather commands before they propose them.

@@ -32,8 +32,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 
-/// All raft groups of this node: one driver thread runs their engines over the one journal, one thread syncs it, one applies, one makes its next files
-/// ready ([Turns]). A [Relocator] keeps the journal short.
+/// All raft groups of this node: one driver thread runs their engines over the one journal, one
+/// thread syncs it, one applies, one makes its next files ready ([RaftScheduler]). A
+/// [PayloadRelocator] keeps the journal short.
 public final class RaftGroups implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroups.class);
@@ -44,7 +45,7 @@ public final class RaftGroups implements AutoCloseable {
     /// A member that did not ask for the log for so long is away, or takes a snapshot.
     private static final long FOLLOWER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /// See [#delayCommits].
+    /// See [#setCommitDelay].
     public static final Duration DEFAULT_COMMIT_DELAY = Duration.ofMillis(1);
 
     private final Platform platform;
@@ -99,15 +100,16 @@ public final class RaftGroups implements AutoCloseable {
         return NodeIdentity.read(disk).dataGroups();
     }
 
-    /// For a data directory that is to join a cluster, see [RaftGroupsConfig.Joined].
+    /// For a data directory that is to join a cluster, see [RaftGroupsConfig.JoinInfo].
     public static String newDirectoryId(Platform platform) {
         return NodeIdentity.randomUuid(platform).toString();
     }
 
-    /// Replays the journal, restores the machines from their snapshots and makes the engines; nothing runs yet.
+    /// Replays the journal, restores the machines from their snapshots and makes the engines;
+    /// nothing runs yet.
     ///
     /// @param machines the state machines of each group that has a member here, asked once for each
-    /// @param moved what an earlier release kept in other groups
+    /// @param migration what an earlier release kept in other groups
     /// @param link to other nodes, if there are any
     /// @throws IOException if the journal or a snapshot is damaged: the message says where
     public static RaftGroups open(
@@ -331,9 +333,10 @@ public final class RaftGroups implements AutoCloseable {
         scheduler.runOnDriver(task);
     }
 
-    /// Says how long a command may wait for others while many clients write, so that they share a sync.
+    /// Says how long a command may wait for others while many clients write, so that they share a
+    /// sync.
     ///
-    /// @param most zero: none waits
+    /// @param timeout zero: none waits
     public void setCommitDelay(Duration timeout) {
         scheduler.commitLinger.setMaxDelay(timeout);
     }
@@ -358,7 +361,8 @@ public final class RaftGroups implements AutoCloseable {
         return scheduler.filePin().pin();
     }
 
-    /// Whether other nodes vote in groups that have a member here: what was answered may not have come here yet, see [#awaitCurrent].
+    /// Whether other nodes vote in groups that have a member here: what was answered may not have
+    /// come here yet, see [#awaitCaughtUp].
     public boolean isStandalone() {
         return !identity.joined() && hosted.stream().allMatch(runner -> runner.group().soleVoter);
     }
@@ -386,8 +390,9 @@ public final class RaftGroups implements AutoCloseable {
         }
     }
 
-    /// Makes the data directory of a node that was alone one of another cluster: what is in it comes from a backup, and clients must not take its offsets and revisions
-    /// for later ones. See [FoundingAnew] for one that was not alone.
+    /// Makes the data directory of a node that was alone one of another cluster: what is in it
+    /// comes from a backup, and clients must not take its offsets and revisions for later ones. See
+    /// [ForceNewCluster] for one that was not alone.
     public static void assignNewClusterId(Platform platform) throws IOException {
         NodeIdentity.read(platform.disk())
                 .withNewClusterId(platform, RaftGroupsConfig.DEFAULT.dataGroups())
@@ -457,7 +462,7 @@ public final class RaftGroups implements AutoCloseable {
         runner(group).group().diskQuorum = disks;
     }
 
-    /// Whether any group is in the state [DiskQuorum#MOST_ARE_LOW].
+    /// Whether any group is in the state [DiskQuorum#MAJORITY_IS_LOW].
     public boolean isQuorumDiskLow() {
         return hosted.stream().anyMatch(each -> each.group().diskQuorum == DiskQuorum.MAJORITY_IS_LOW);
     }
@@ -473,8 +478,10 @@ public final class RaftGroups implements AutoCloseable {
         return null;
     }
 
-    /// Waits until every group with a member here is served: it has a leader, on this node or another, whose committed entries are applied here, and every
-    /// listener that was added before knows it. A [broken][HostedGroup#isBroken] group is not waited for. False if that took longer, or a group [waits for a later release][#waitsForRelease].
+    /// Waits until every group with a member here is served: it has a leader, on this node or
+    /// another, whose committed entries are applied here, and every listener that was added before
+    /// knows it. A [broken][GroupRunner#isBroken] group is not waited for. False if that took
+    /// longer, or a group [waits for a later release][#newerFormatError].
     public boolean awaitReady(Duration timeout) throws InterruptedException {
         long end = platform.clock().nanoTime() + timeout.toNanos();
         while (!notReady.await(READY_POLL_NANOS, TimeUnit.NANOSECONDS)) {
@@ -579,9 +586,10 @@ public final class RaftGroups implements AutoCloseable {
         runOnDriver(() -> engine(group).membership().resign(successor));
     }
 
-    /// Hands over every group that others can lead, and waits until they do: a planned stop is no fault.
+    /// Hands over every group that others can lead, and waits until they do: a planned stop is no
+    /// fault.
     ///
-    /// @return false if some of them had no other leader after `most`
+    /// @return false if some of them had no other leader after `timeout`
     public boolean resignAll(Duration timeout) throws InterruptedException {
         List<LocalGroup> led = new ArrayList<>();
         for (GroupRunner runner : hosted) {

@@ -4,16 +4,23 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 
-/// @param nodeId this node's id among voters, 1 and up, if the data directory is new; an older one knows its own
-/// @param queueGroups groups of the kind [GroupKind#QUEUES]; fixed when the data directory is made
+/// @param nodeId this node's id among voters, 1 and up, if the data directory is new; an older one
+///     knows its own
+/// @param dataGroups groups of the kind [GroupKind#QUEUES]; fixed when the data directory is made
 /// @param serviceGroups groups of the kind [GroupKind#SERVICES]; fixed likewise
-/// @param scratch whether the node has groups [of its own][GroupKind#isOfOneNode]. In that of the kind [GroupKind#SCRATCH] nothing of [Durability#LEADER_MEMORY] has anything in front of it that waits
+/// @param nodeLocalGroups whether the node has groups [of its own][GroupKind#isNodeLocal]. In that
+///     of the kind [GroupKind#SCRATCH] nothing of [Durability#LEADER_MEMORY] has anything in front
+///     of it that waits
 ///     for a sync
-/// @param snapshotLogBytes bytes of log after which a group takes a snapshot (more if its state is larger than half of that), and bytes of
+/// @param snapshotLogBytes bytes of log after which a group takes a snapshot (more if its state is
+///     larger than half of that), and bytes of
 ///     journal that it may hold back from its neighbours
-/// @param snapshotInterval time after which a group that changed takes a snapshot; later if its state is large and little has changed
-/// @param maxBytesUnderWay bytes of proposals that one group has taken and not answered; more are refused
-/// @param joins the cluster that a new data directory becomes a member of; null: it founds its own
+/// @param snapshotInterval time after which a group that changed takes a snapshot; later if its
+///     state is large and little has changed
+/// @param maxPendingBytes bytes of proposals that one group has taken and not answered; more are
+///     refused
+/// @param joinInfo the cluster that a new data directory becomes a member of; null: it founds its
+///     own
 public record RaftGroupsConfig(
         int nodeId,
         int dataGroups,
@@ -26,7 +33,8 @@ public record RaftGroupsConfig(
 
     /// @param cluster its id
     /// @param directory the id under which the data directory is known there
-    /// @param queueGroups groups of the kind [GroupKind#QUEUES] that the node gets replicas of, the first ones
+    /// @param dataGroups groups of the kind [GroupKind#QUEUES] that the node gets replicas of, the
+    ///     first ones
     public record JoinInfo(String cluster, String directory, int dataGroups) {}
 
     /// A node that founds its own cluster.

@@ -41,7 +41,7 @@ final class RaftOutbox {
 
     /// Takes a question.
     ///
-    /// @param unreachable called by [#release()] if the link to the node is down
+    /// @param onUnreachable called by [#sendSynced()] if the link to the node is down
     void sendRequest(int node, ByteBuffer frame, long syncPosition, Runnable onUnreachable) {
         held.add(new HeldFrame(syncPosition, sequence++, node, frame, onUnreachable));
     }
@@ -85,7 +85,7 @@ final class RaftOutbox {
         return !held.isEmpty();
     }
 
-    /// @param unreachable null for an answer
+    /// @param onUnreachable null for an answer
     private record HeldFrame(
             long syncPosition, long sequence, int node, ByteBuffer frame, @Nullable Runnable onUnreachable) {}
 }

@@ -21,9 +21,11 @@ import java.util.function.Predicate;
 /// ```
 /// propose → driver: append to the engine, poll, flush → sync thread: fdatasync → apply thread: apply, publish, answer
 /// ```
-/// The driver goes on while the sync runs: what arrives meanwhile is the next group commit. While little is under way it syncs and applies what it wrote
-/// itself, see [#driveOn]. What a lone voter keeps in memory only
-/// ([Durability#LEADER_MEMORY]) goes from the driver to the apply thread at once, and is synced with others or in its own time ([SyncPace]).
+/// The driver goes on while the sync runs: what arrives meanwhile is the next group commit. While
+/// little is under way it syncs and applies what it wrote itself, see [#driveAndSync]. What a lone
+/// voter keeps in memory only
+/// ([Durability#LEADER_MEMORY]) goes from the driver to the apply thread at once, and is synced
+/// with others or in its own time ([JournalSyncPolicy]).
 final class RaftScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftScheduler.class);
@@ -70,8 +72,9 @@ final class RaftScheduler {
     /// Whether more than the outbox does. Of whoever has the driver's turn.
     private boolean groupsWaitForSync;
 
-    /// Grows with each sync that is not quick and falls with each that is, between 0 and [#MOST_SLOW]. Not what they take together: on a busy machine a thread waits for the processor now
-    /// and then, and a second one to wake up would wait for it, too.
+    /// Grows with each sync that is not quick and falls with each that is, between 0 and
+    /// [#MAX_SLOW_SYNCS]. Not what they take together: on a busy machine a thread waits for the
+    /// processor now and then, and a second one to wake up would wait for it, too.
     private volatile int slowSyncs;
 
     /// When the driver thread turns by itself, if nobody wakes it.
@@ -89,7 +92,7 @@ final class RaftScheduler {
     private long inlineTimerAt;
 
     /// @param hosted groups with a member here; more may come
-    /// @param served runs when one of them is served for the first time
+    /// @param onGroupReady runs when one of them is served for the first time
     RaftScheduler(
             RaftGroupsConfig config,
             Platform platform,
@@ -132,7 +135,7 @@ final class RaftScheduler {
                 });
     }
 
-    /// As [#onDriver], for a task that [stirs][LocalGroup#stirred] the group that it concerns.
+    /// As [#runOnDriver], for a task that [stirs][LocalGroup#active] the group that it concerns.
     void runForOneGroup(Runnable task) {
         driverTasks.add(task);
         driverSignal.wake();
@@ -192,7 +195,8 @@ final class RaftScheduler {
                         || inlineTimerAt - platform.clock().nanoTime() <= 0);
     }
 
-    /// A turn of the driver on a thread that proposed something, see [RaftGroup#proposeInTurns].
+    /// A turn of the driver on a thread that proposed something, see
+    /// [RaftGroup#enableInlineCommit].
     private void driveInline() {
         try {
             long wait = driveAndSync();

@@ -9,7 +9,7 @@ final class ReceivedPayloadBlocks {
     /// In their order in the journal.
     private final ArrayDeque<PayloadBlock> blocks = new ArrayDeque<>();
 
-    /// Where the first of them lies, or [GroupBodies#NOWHERE].
+    /// Where the first of them lies, or [JournalPayloadStore#NO_POSITION].
     private volatile long position = JournalPayloadStore.NO_POSITION;
 
     synchronized void add(List<PayloadBlock> added) {
@@ -30,7 +30,8 @@ final class ReceivedPayloadBlocks {
         return List.copyOf(blocks);
     }
 
-    /// The journal position from which on they are needed, or [GroupBodies#NOWHERE]. Takes no lock.
+    /// The journal position from which on they are needed, or [JournalPayloadStore#NO_POSITION].
+    /// Takes no lock.
     long position() {
         return position;
     }

@@ -67,7 +67,7 @@ final class SnapshotScheduler {
 
     private boolean snapshotFailed;
 
-    /// See [#keepFiles()].
+    /// See [#pinFiles()].
     private volatile long pinnedUntil;
 
     private volatile boolean pinned;
@@ -119,8 +119,9 @@ final class SnapshotScheduler {
 
     /// Takes a snapshot if one is due; returns true if it took one.
     ///
-    /// @param ended nothing is applied any more
-    /// @param withinCommand the last entry is a chunk of a large command, which no snapshot may split
+    /// @param stopped nothing is applied any more
+    /// @param withinCommand the last entry is a chunk of a large command, which no snapshot may
+    ///     split
     /// @param next the first offset that is not applied
     /// @param lastEpoch of the entry before it, as `lastTimeMs`
     /// @param entryBytes of all entries before it

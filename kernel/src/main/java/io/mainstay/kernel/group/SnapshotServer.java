@@ -16,8 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 
-/// Gives other nodes what the snapshots of this one's groups need beside the state of the machines, see [Intake]. One piece a question, which costs the apply
-/// thread a look at a few thousand entries at most; the disk is read elsewhere.
+/// Gives other nodes what the snapshots of this one's groups need beside the state of the machines,
+/// see [SnapshotFetcher]. One piece a question, which costs the apply thread a look at a few
+/// thousand entries at most; the disk is read elsewhere.
 final class SnapshotServer implements BulkLink.Handler {
 
     /// What is asked. Numbers go over the wire.
@@ -26,7 +27,7 @@ final class SnapshotServer implements BulkLink.Handler {
     /// question: what (1) | group (4) | offset (8), epoch (4) of the snapshot | more
     /// LENGTH    → length of the sequence of all entries in the snapshot (8)
     /// BODIES    from (8), to (8): addresses | look no further than so many bytes (8) | most bytes of the answer (4)
-    ///           → the address up to which the answer goes (8) | payload of a [BodyBlock], or nothing if nothing is needed
+    ///           → the address up to which the answer goes (8) | payload of a [PayloadBlock], or nothing if nothing is needed
     /// FILES     → for each file: its name and its bytes; they are kept for some seconds
     /// FILE      name, from (8) → bytes from there on
     /// COPIES    as BODIES, for a member whose own are damaged: only what is sound here. The snapshot means nothing
@@ -60,7 +61,7 @@ final class SnapshotServer implements BulkLink.Handler {
                 .putInt(snapshot.epoch());
     }
 
-    /// Encodes a request for [#BODIES]. The caller flips the buffer, as after [#question].
+    /// Encodes a request for [#PAYLOADS]. The caller flips the buffer, as after [#requestHeader].
     static ByteBuffer payloadsRequest(
             int group, OffsetAndEpoch snapshot, long from, long to, long span, int maxBytes) {
         return requestHeader(PAYLOADS, group, snapshot, 3 * Long.BYTES + Integer.BYTES)
@@ -70,13 +71,13 @@ final class SnapshotServer implements BulkLink.Handler {
                 .putInt(maxBytes);
     }
 
-    /// Encodes a request for a [#FILE]. The caller flips the buffer, as after [#question].
+    /// Encodes a request for a [#FILE]. The caller flips the buffer, as after [#requestHeader].
     static ByteBuffer fileRequest(int group, OffsetAndEpoch snapshot, String name, long from) {
         ByteBuffer fields = new FieldWriter(100).text(name).number(from).finish();
         return requestHeader(FILE, group, snapshot, fields.remaining()).put(fields);
     }
 
-    /// Asks for [#COPIES].
+    /// Asks for [#REPAIR].
     static ByteBuffer repairRequest(int group, long from, long to, int max) {
         return requestHeader(REPAIR, group, new OffsetAndEpoch(0, 0), 3 * Long.BYTES + Integer.BYTES)
                 .putLong(from)

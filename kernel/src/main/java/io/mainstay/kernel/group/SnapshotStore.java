@@ -42,7 +42,8 @@ final class SnapshotStore {
     private static final Pattern MANIFEST_NAME = Pattern.compile("(\\d{20})-(\\d{10})\\.manifest");
     private static final String TEMPORARY = ".tmp";
 
-    /// Says that the files which a snapshot of another member names are here, under names that end with [#ARRIVED].
+    /// Says that the files which a snapshot of another member names are here, under names that end
+    /// with [#INCOMING].
     private static final String FILES = ".files";
 
     private static final String INCOMING = ".arrived";
@@ -56,7 +57,8 @@ final class SnapshotStore {
     private final boolean bootstrappedHere;
     private final ConcurrentSkipListSet<OffsetAndEpoch> ids = new ConcurrentSkipListSet<>();
 
-    /// @param founded whether the group began on this node: then there is always a snapshot
+    /// @param bootstrappedHere whether the group began on this node: then there is always a
+    ///     snapshot
     SnapshotStore(Disk disk, int group, boolean bootstrappedHere) throws IOException {
         this.bootstrappedHere = bootstrappedHere;
         this.disk = disk;
@@ -117,8 +119,9 @@ final class SnapshotStore {
     /// What a group's machines hold at a snapshot.
     ///
     /// @param timeMs leader time of the last entry in it; the next leader's time starts there
-    /// @param entryBytes bytes of all entries before it, since the first: where addresses go on, see [Bodies]
-    /// @param machines their sections, see [Machines]
+    /// @param entryBytes bytes of all entries before it, since the first: where addresses go on,
+    ///     see [PayloadStore]
+    /// @param machines their sections, see [StateMachineSet]
     record State(long timeMs, long entryBytes, ByteBuffer machines) {}
 
     /// Writes the state as time (8 bytes), bytes of entries (8 bytes), sections, CRC32C of all of it (4 bytes); durable on return.

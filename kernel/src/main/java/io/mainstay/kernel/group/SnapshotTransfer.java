@@ -103,7 +103,7 @@ final class SnapshotTransfer {
         private long bytes;
         private boolean frozen;
 
-        /// @param unfinished the file that takes the state
+        /// @param temporaryFile the file that takes the state
         Receiver(OffsetAndEpoch id, Disk disk, String temporaryFile, Installer installer) {
             this.id = id;
             this.disk = disk;

@@ -26,13 +26,14 @@ public interface StateMachine<C, R> {
 
     /// As above, for a machine that finds bytes of its commands again later.
     ///
-    /// @param address of the first byte of `command`, see [Bodies]
+    /// @param address of the first byte of `command`, see [PayloadStore]
     default C decode(int version, ByteBuffer command, long address) {
         return decode(version, command);
     }
 
-    /// Decodes a command of [CommandBatcher#submitWithBody]: its body stays in the journal, and is
-    /// read from [Bodies] by address and length. For groups of the kind [GroupKind#QUEUES].
+    /// Decodes a command of [CommandBatcher#submitWithPayload]: its body stays in the journal, and
+    /// is read from [PayloadStore] by address and length. For groups of the kind
+    /// [GroupKind#QUEUES].
     default C decodeWithPayload(int version, ByteBuffer head, long payloadAddress, int payloadBytes) {
         throw new Check.InvariantViolation("machine " + id() + " takes no large bodies");
     }
@@ -44,12 +45,12 @@ public interface StateMachine<C, R> {
         return false;
     }
 
-    /// Whether bytes of the command may be asked of [Bodies] later.
+    /// Whether bytes of the command may be asked of [PayloadStore] later.
     default boolean retainsPayload(C command) {
         return false;
     }
 
-    /// The lowest address that may still be asked of [Bodies]; `Long.MAX_VALUE` if none.
+    /// The lowest address that may still be asked of [PayloadStore]; `Long.MAX_VALUE` if none.
     default long payloadsNeededFrom() {
         return Long.MAX_VALUE;
     }
@@ -61,14 +62,16 @@ public interface StateMachine<C, R> {
         return payloadsNeededFrom();
     }
 
-    /// Names each body that may still be asked of [Bodies] and begins at or above `from` and below `to`; in any order, the same one more than once if
-    /// several need it. A body has at least one byte. What a machine with bodies does not name is lost.
+    /// Names each body that may still be asked of [PayloadStore] and begins at or above `from` and
+    /// below `to`; in any order, the same one more than once if several need it. A body has at
+    /// least one byte. What a machine with bodies does not name is lost.
     ///
-    /// A machine with [large bodies][#decodeWithBody] also names those that begin below `from` and
-    /// [may reach][Bodies#mayReach] it.
+    /// A machine with [large bodies][#decodeWithPayload] also names those that begin below `from`
+    /// and [may reach][PayloadStore#mayReach] it.
     default void forEachPayload(long from, long to, PayloadSink sink) {}
 
-    /// Bytes of all bodies that may still be asked of [Bodies], and [#BODY_OVERHEAD_BYTES] for each; one that several need may be counted for each.
+    /// Bytes of all bodies that may still be asked of [PayloadStore], and [#PAYLOAD_OVERHEAD_BYTES]
+    /// for each; one that several need may be counted for each.
     default long livePayloadBytes() {
         return 0;
     }

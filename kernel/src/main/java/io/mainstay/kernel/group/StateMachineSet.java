@@ -28,7 +28,7 @@ final class StateMachineSet {
     /// Whether what is for other machines is passed over.
     private final boolean ignoreOthers;
 
-    /// See [RaftGroups#writeUpTo].
+    /// See [RaftGroups#limitFormatLevel].
     private IntSupplier level = () -> FormatLevel.NEWEST;
 
     StateMachineSet(List<StateMachine<?, ?>> machines) {
@@ -98,7 +98,7 @@ final class StateMachineSet {
                 byNumber.get(number), "a command of offset %d for machine %d", offset, number);
     }
 
-    /// See [StateMachine#isQuick], of all commands of an entry.
+    /// See [StateMachine#isCheapToApply], of all commands of an entry.
     boolean isCheapToApply(ByteBuffer entry) {
         if (LogEntryCodec.isLarge(entry)) {
             return false;
@@ -149,7 +149,7 @@ final class StateMachineSet {
         return lowest;
     }
 
-    /// See [StateMachine#bodiesWantedFrom], of any machine.
+    /// See [StateMachine#payloadsCachedFrom], of any machine.
     long payloadsCachedFrom(long end) {
         long lowest = Long.MAX_VALUE;
         for (StateMachine<?, ?> machine : byNumber.values()) {
@@ -158,7 +158,8 @@ final class StateMachineSet {
         return lowest;
     }
 
-    /// See [StateMachine#bodies(long, long, BodySink)], of all machines; the next one likewise.
+    /// See [StateMachine#forEachPayload(long, long, BodySink)], of all machines; the next one
+    /// likewise.
     void forEachPayload(long from, long to, StateMachine.PayloadSink sink) {
         byNumber.values().forEach(machine -> machine.forEachPayload(from, to, sink));
     }
@@ -171,7 +172,7 @@ final class StateMachineSet {
         return bytes;
     }
 
-    /// See [StateMachine#folder()], of all machines that have one.
+    /// See [StateMachine#filesDirectory()], of all machines that have one.
     List<String> filesDirectories() {
         List<String> directories = new ArrayList<>();
         for (StateMachine<?, ?> machine : byNumber.values()) {

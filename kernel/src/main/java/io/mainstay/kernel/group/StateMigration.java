@@ -23,6 +23,7 @@ public interface StateMigration {
     /// Machines without state, one for each that the group had: they are given what its log holds. Empty if nothing of the group is moved.
     List<StateMachine<?, ?>> sources(GroupInfo group);
 
-    /// Machines with the state that the new group begins with. Asked after the last [#from] was given its state.
+    /// Machines with the state that the new group begins with. Asked after the last [#sources] was
+    /// given its state.
     List<StateMachine<?, ?>> targets(GroupInfo group);
 }

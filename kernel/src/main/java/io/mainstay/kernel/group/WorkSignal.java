@@ -14,11 +14,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/// Wakes one thread that has nothing to do; a wake-up that comes before the wait is not lost. Stops it without an interrupt, which
-/// would close the files that it works on.
+/// Wakes one thread that has nothing to do; a wake-up that comes before the wait is not lost. Stops
+/// it without an interrupt, which would close the files that it works on.
 ///
-/// The thread's work is done in turns, one at a time. Another thread may [mark][#mark] that there is some and then do it [itself][#here] while this one
-/// rests, which saves both the switch. A thread that works in turns of its own may do so always: it is a [guest][#invite].
+/// The thread's work is done in turns, one at a time. Another thread may [mark][#markPending] that
+/// there is some and then do it [itself][#tryRunInline] while this one rests, which saves both the
+/// switch. A thread that works in turns of its own may do so always: it is a
+/// [guest][#registerInlineWorker].
 final class WorkSignal {
 
     /// There is no work.
@@ -118,16 +120,17 @@ final class WorkSignal {
 
     /// Lets guests in; before anybody else knows this object.
     ///
-    /// @param now whether they may do the thread's work at present
+    /// @param allowed whether they may do the thread's work at present
     /// @param work what they do
     void allowInlineWork(BooleanSupplier allowed, Runnable work) {
         inlineAllowed = allowed;
         inlineWork = work;
     }
 
-    /// The calling thread does this thread's work from now on at the end of each of its own turns in which it would have woken it.
+    /// The calling thread does this thread's work from now on at the end of each of its own turns
+    /// in which it would have woken it.
     ///
-    /// @param endOfTurn runs a task on the calling thread, after its present turn
+    /// @param afterIteration runs a task on the calling thread, after its present turn
     void registerInlineWorker(Executor afterIteration) {
         if (inlineWorkers.get() == null) {
             inlineWorkers.set(new InlineWorker(afterIteration));
@@ -140,7 +143,7 @@ final class WorkSignal {
         return worker != null && worker.scheduleTimer(nanos);
     }
 
-    /// The reverse of [#guestComesAgain].
+    /// The reverse of [#scheduleInlineTimer].
     void cancelInlineTimer() {
         InlineWorker worker = inlineWorkers.get();
         if (worker != null) {
@@ -172,7 +175,8 @@ final class WorkSignal {
         }
     }
 
-    /// There is work; whoever says so does it [here][#here] or [sees to it][#pass] that the thread does.
+    /// There is work; whoever says so does it [here][#tryRunInline] or [sees to it][#wakeIfPending]
+    /// that the thread does.
     void markPending() {
         state.set(SIGNALED);
     }

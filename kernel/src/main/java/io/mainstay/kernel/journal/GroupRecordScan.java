@@ -15,7 +15,7 @@ final class GroupRecordScan {
     private final long to;
     private boolean reachedSegmentEnd;
 
-    /// @param wanted of records that belong to groups
+    /// @param filter of records that belong to groups
     GroupRecordScan(Segment segment, int segmentBytes, Predicate<Header> filter, long to) {
         this.segment = segment;
         this.segmentBytes = segmentBytes;

@@ -36,9 +36,10 @@ public interface Journal extends AutoCloseable {
     /// journal for writing for the life of the process.
     long sync() throws IOException;
 
-    /// From now on files for later records are made ready by [#prepare], on a thread of its own, and not by [#sync], whose callers would wait for them.
+    /// From now on files for later records are made ready by [#preallocate], on a thread of its
+    /// own, and not by [#sync], whose callers would wait for them.
     ///
-    /// @param due called by the thread that syncs when it is time for [#prepare]
+    /// @param onDue called by the thread that syncs when it is time for [#preallocate]
     void enableAsyncPreallocation(Runnable onDue);
 
     /// Makes a part of the next file ready if it is time. One thread, beside appends and syncs; it has ended when the journal is closed.
@@ -47,10 +48,11 @@ public interface Journal extends AutoCloseable {
     /// Hands everything appended to the operating system, so that the next [#sync()] covers it. Driver thread only.
     void flush();
 
-    /// Reads the whole payload of the record that ends at `recordEnd` (what [#append] returned) into `target`, whose remaining bytes are the
-    /// payload's size. The record must have been flushed and not released. Any thread.
+    /// Reads the whole payload of the record that ends at `recordEnd` (what [#append] returned)
+    /// into `target`, whose remaining bytes are the payload's size. The record must have been
+    /// flushed and not released. Any thread.
     ///
-    /// @throws DamagedJournalException if the bytes are not what was written: never serves them
+    /// @throws CorruptJournalException if the bytes are not what was written: never serves them
     void read(long recordEnd, ByteBuffer target) throws IOException;
 
     /// A part of a record's payload. Any thread.
@@ -65,24 +67,30 @@ public interface Journal extends AutoCloseable {
     /// Says that `group` needs nothing before `position` any more; segments that no group needs are recycled.
     void release(int group, long position);
 
-    /// Calls `replay` for each intact record in order, from the oldest segment kept. Once, before the first append.
+    /// Calls `replay` for each intact record in order, from the oldest segment kept. Once, before
+    /// the first append.
     ///
-    /// @throws DamagedJournalException if there is damage below the highest synced mark, with file, position and range
+    /// @throws CorruptJournalException if there is damage below the highest synced mark, with file,
+    ///     position and range
     void replay(ReplayHandler replay) throws IOException;
 
     /// Where a replay of `group` alone has to begin: it needs nothing that lies before. Driver thread only.
     long firstNeededPosition(int group);
 
-    /// Calls `replay` for each record of `group` in order from the segment of `from` on, below `to`, which is synced; appends and syncs go on
-    /// beside it. The group releases nothing meanwhile. Any thread.
+    /// Calls `replay` for each record of `group` in order from the segment of `from` on, below
+    /// `to`, which is synced; appends and syncs go on beside it. The group releases nothing
+    /// meanwhile. Any thread.
     ///
-    /// @throws DamagedJournalException if something below `to` cannot be read, with file, position and range
+    /// @throws CorruptJournalException if something below `to` cannot be read, with file, position
+    ///     and range
     void replay(int group, long from, long to, ReplayHandler replay) throws IOException;
 
-    /// Calls `replay` for each record of all groups in order from the oldest segment on, below `to`, which is synced; appends and syncs go on beside it. The
-    /// segments are [kept][#keepSegments] meanwhile. Any thread.
+    /// Calls `replay` for each record of all groups in order from the oldest segment on, below
+    /// `to`, which is synced; appends and syncs go on beside it. The segments are
+    /// [kept][#retainSegments] meanwhile. Any thread.
     ///
-    /// @throws DamagedJournalException if something below `to` cannot be read, with file, position and range
+    /// @throws CorruptJournalException if something below `to` cannot be read, with file, position
+    ///     and range
     void replay(long to, ReplayHandler replay) throws IOException;
 
     /// Whether segments stay although no group needs them: they are read. Driver thread only.

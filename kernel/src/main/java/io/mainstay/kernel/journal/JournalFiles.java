@@ -8,8 +8,9 @@ import java.util.TreeMap;
 
 /// Finds the segments of a data directory and checks that they are a sequence without holes.
 ///
-/// A segment's block is durable before the file bears a segment's name, so a block that cannot be read is damage, never a torn
-/// write. The file [#BEGUN] tells a journal that lost all its segments from one that never had any.
+/// A segment's block is durable before the file bears a segment's name, so a block that cannot be
+/// read is damage, never a torn write. The file [#INITIALIZED_MARKER] tells a journal that lost all
+/// its segments from one that never had any.
 final class JournalFiles {
 
     static final String INITIALIZED_MARKER = Segment.DIRECTORY + "/begun";

@@ -38,7 +38,8 @@ final class JournalScan {
 
     /// Gives each intact record to `visitor` and returns the position behind the last one.
     ///
-    /// @throws DamagedJournalException if a bad record lies below a position that a mark calls synced
+    /// @throws CorruptJournalException if a bad record lies below a position that a mark calls
+    ///     synced
     long run(Visitor visitor) throws IOException {
         long position = 0;
         for (Segment segment : segments.values()) {
@@ -135,9 +136,10 @@ final class JournalScan {
         return highestMark;
     }
 
-    /// Zeroes what stands behind `cut`, so that it can never be taken for records again, and drops later segments, the last one first:
-    /// a power cut in between leaves no hole. Returns the bytes that were not zero; a file that had an earlier use may have some of
-    /// that, so they count only if the node was not stopped in order.
+    /// Zeroes what stands behind `tailStart`, so that it can never be taken for records again, and
+    /// drops later segments, the last one first: a power cut in between leaves no hole. Returns the
+    /// bytes that were not zero; a file that had an earlier use may have some of that, so they
+    /// count only if the node was not stopped in order.
     long truncateTail(long tailStart) throws IOException {
         long bytes = 0;
         long sequence = tailStart / segmentBytes;
@@ -178,7 +180,7 @@ final class JournalScan {
     interface Visitor {
         void onRecord(Header header, long recordEnd, ByteBuffer payload);
 
-        /// See [Journal.Replay#damaged].
+        /// See [Journal.ReplayHandler#onCorruptRecord].
         default boolean onCorruptRecord(Header header, long recordEnd, ByteBuffer payload) {
             return false;
         }

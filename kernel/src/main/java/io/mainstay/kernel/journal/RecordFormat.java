@@ -42,7 +42,8 @@ final class RecordFormat {
         target.putInt(at + 4, headerCrc(target.slice(at, HEADER_BYTES), salt, positionInSegment));
     }
 
-    /// The header at the buffer's position, or `null` if there is none of this segment's life and `place`. Does not move the position.
+    /// The header at the buffer's position, or `null` if there is none of this segment's life and
+    /// `positionInSegment`. Does not move the position.
     static @org.jspecify.annotations.Nullable Header readHeader(
             ByteBuffer source, long salt, long sequence, int positionInSegment) {
         int at = source.position();

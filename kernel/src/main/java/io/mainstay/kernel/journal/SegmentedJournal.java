@@ -19,19 +19,24 @@ import java.util.function.Predicate;
 
 /// The journal as segment files of one size.
 ///
-/// Position `p` lies in segment `p / segmentBytes` at `p % segmentBytes`. A record never spans segments: [RecordType#SEGMENT_END] closes one
-/// that has no room. Each commit block (what is appended between two flushes) opens with a [RecordType#SYNC_MARK] that carries the
-/// position synced before it. At a start the highest mark found separates *damage* (a bad record below it: refused, with file and
-/// position) from the *tail* (a bad record above it: cut; nobody was told that it is durable). What is intact above it is written again, see
-/// [UnsyncedRecords].
+/// Position `p` lies in segment `p / segmentBytes` at `p % segmentBytes`. A record never spans
+/// segments: [RecordType#SEGMENT_END] closes one that has no room. Each commit block (what is
+/// appended between two flushes) opens with a [RecordType#SYNC_MARK] that carries the position
+/// synced before it. At a start the highest mark found separates *damage* (a bad record below it:
+/// refused, with file and position) from the *tail* (a bad record above it: cut; nobody was told
+/// that it is durable). What is intact above it is written again, see [UnsyncedTailRewriter].
 ///
-/// Invariants, each kept by an order of writes that [SpareSegments], [#roll] and [#recycle] state:
+/// Invariants, each kept by an order of writes that [SpareSegmentPool], [#roll] and [#recycle]
+/// state:
 /// - a file that bears a segment's name has an intact block;
-/// - a segment is closed only after its successor is durable, so a closed last segment means a missing file;
-/// - a segment goes only after a mark that does without it is durable, so a missing oldest segment shows too.
+/// - a segment is closed only after its successor is durable, so a closed last segment means a
+///   missing file;
+/// - a segment goes only after a mark that does without it is durable, so a missing oldest segment
+///   shows too.
 ///
-/// Appended records are staged and written once per flush. A failed write or sync closes the journal for the life of the process:
-/// the kernel may have dropped the dirty pages, so trying again proves nothing. The next start writes them again.
+/// Appended records are staged and written once per flush. A failed write or sync closes the
+/// journal for the life of the process: the kernel may have dropped the dirty pages, so trying
+/// again proves nothing. The next start writes them again.
 public final class SegmentedJournal implements Journal {
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentedJournal.class);
@@ -91,8 +96,9 @@ public final class SegmentedJournal implements Journal {
 
     /// Opens the journal of a data directory, or makes it. [#replay] must follow.
     ///
-    /// @throws DamagedJournalException if a segment is missing or cannot be read
-    /// @throws IOException also if the configuration wants segments of another size than the directory has
+    /// @throws CorruptJournalException if a segment is missing or cannot be read
+    /// @throws IOException also if the configuration wants segments of another size than the
+    ///     directory has
     public static SegmentedJournal open(JournalConfig config, Platform platform)
             throws IOException {
         int segmentBytes = JournalFiles.segmentBytes(platform.disk(), config);

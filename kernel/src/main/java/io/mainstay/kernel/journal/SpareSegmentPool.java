@@ -14,12 +14,16 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Files that wait to become segments: the one that is needed next, and the reserve for when the disk is full.
+/// Files that wait to become segments: the one that is needed next, and the reserve for when the
+/// disk is full.
 ///
-/// They are filled with zeros, as a sync of what was written before writes no metadata: small ones are a third quicker then. While syncs are large that is not worth writing
-/// everything twice, and files only take their space ([Disk.File#reserve]); they are filled later if syncs are small by then.
+/// They are filled with zeros, as a sync of what was written before writes no metadata: small ones
+/// are a third quicker then. While syncs are large that is not worth writing everything twice, and
+/// files only take their space ([Disk.File#reserve]); they are filled later if syncs are small by
+/// then.
 ///
-/// [#grew] belongs to the thread that syncs; [#prepare] fills a spare a step at a time, on any thread. All else belongs to the driver.
+/// [#onJournalGrowth] belongs to the thread that syncs; [#preallocate] fills a spare a step at a
+/// time, on any thread. All else belongs to the driver.
 final class SpareSegmentPool {
 
     private static final Logger LOG = LoggerFactory.getLogger(SpareSegmentPool.class);
@@ -141,7 +145,8 @@ final class SpareSegmentPool {
         return count() > 0 || disk.usableBytes() >= segmentBytes;
     }
 
-    /// Whether there is something to [prepare][#prepare], now that the journal has `appendedBytes` more: spares are filled twice as fast as it grows.
+    /// Whether there is something to [prepare][#preallocate], now that the journal has
+    /// `appendedBytes` more: spares are filled twice as fast as it grows.
     boolean onJournalGrowth(long appendedBytes) {
         averageSyncBytes += (appendedBytes - averageSyncBytes) / SYNC_AVERAGE_WINDOW;
         if (needsPreallocation()) {

@@ -5,11 +5,12 @@ import java.util.List;
 /// What [JournalVerifier] found.
 ///
 /// @param segments files read, `segmentBytes` size of one (0 if there is none that can be read)
-/// @param firstPosition where the oldest file starts, `end` the position behind the last intact record
+/// @param firstPosition where the oldest file starts, `end` the position behind the last intact
+///     record
 /// @param durableBelow the highest position that a mark calls durable, -1 without a mark
 /// @param cleanStop the last record is the mark of an orderly stop
 /// @param tailBytes bytes that the next start cuts, because no mark covers them
-/// @param damages what is lost, by position
+/// @param corruptions what is lost, by position
 /// @param groups what each raft group has here, by group
 public record VerifyReport(
         int segments,

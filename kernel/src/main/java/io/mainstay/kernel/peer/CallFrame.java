@@ -15,7 +15,8 @@ import java.nio.charset.StandardCharsets;
 ///  +----+------------+------+
 /// ```
 /// @param id the asker's; sent back in the answer
-/// @param code the number of a [CallKind] in a call, [#ANSWER] or [#REFUSAL] in what comes back: the body of a refusal is a sentence
+/// @param code the number of a [CallKind] in a call, [#RESPONSE] or [#REJECTION] in what comes
+///     back: the body of a refusal is a sentence
 record CallFrame(long id, byte code, ByteBuffer body) {
 
     static final byte RESPONSE = 0;

@@ -4,7 +4,7 @@ package io.mainstay.kernel.peer;
 public enum CallKind {
     /// Who is in the cluster, and who wants to be.
     CLUSTER(1),
-    /// Soft state that only one node has, see [io.mainstay.kernel.question.Questions].
+    /// Soft state that only one node has, see [io.mainstay.kernel.question.PeerRpc].
     RPC(2),
     /// Sessions of clients with queues that another node leads.
     QUEUES(3),

@@ -46,7 +46,8 @@ public final class JoinClient {
     /// Asks a node of the cluster to be let in; blocks.
     ///
     /// @param fingerprint of the authority
-    /// @param request for who [serves][TcpPeerLink#joins] [CallKind#CLUSTER] there; some 15 KiB at most
+    /// @param request for who [serves][TcpPeerLink#joinCalls] [CallKind#CLUSTER] there; some 15 KiB
+    ///     at most
     /// @param timeout for the connection, and for each answer
     /// @throws PeerCallException if it refuses
     /// @throws IOException if it cannot be reached, or is not of that cluster

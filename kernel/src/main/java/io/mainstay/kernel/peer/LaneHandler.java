@@ -4,12 +4,12 @@ import io.netty.channel.Channel;
 
 import java.nio.ByteBuffer;
 
-/// What this node does with the frames of one [Lane]. Event loop only.
+/// What this node does with the frames of one [PeerLane]. Event loop only.
 interface LaneHandler {
 
     /// `node` asks.
     ///
-    /// @param back the connection on which it is answered
+    /// @param replyTo the connection on which it is answered
     void onRequest(int node, ByteBuffer request, Channel replyTo);
 
     /// An answer of `node` came.

@@ -66,7 +66,7 @@ public final class PeerFileTransfer {
     /// Reads what `node` has. The stream blocks; it belongs to one thread.
     ///
     /// @param request names it, see [Source]
-    /// @param patience how long the node may be away before the stream ends with an exception
+    /// @param timeout how long the node may be away before the stream ends with an exception
     public InputStream open(int node, CallKind kind, ByteBuffer request, Duration timeout) {
         return new PeerInputStream(calls, clock, node, kind, request, timeout);
     }

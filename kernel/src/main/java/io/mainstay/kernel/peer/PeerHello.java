@@ -11,7 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The first frame of a connection, in both directions: who speaks, who is meant, and what the speaker understands.
+/// The first frame of a connection, in both directions: who speaks, who is meant, and what the
+/// speaker understands.
 ///
 /// ```
 ///  0       4        5        6      7      11   15        16        ..      ..+1
@@ -19,10 +20,10 @@ import java.util.TreeMap;
 ///  | magic | oldest | newest | lane | from | to | length  | cluster | count | api, lowest, highest.. | later
 ///  +-------+--------+--------+------+------+----+---------+---------+-------+------------------------+-----
 /// ```
-/// `oldest` to `newest` are the versions of this link that the speaker knows; both sides use the newest that they have in common. What a later
-/// release adds at the end is passed over.
+/// `oldest` to `newest` are the versions of this link that the speaker knows; both sides use the
+/// newest that they have in common. What a later release adds at the end is passed over.
 ///
-/// @param lane the number of a [Lane]
+/// @param lane the number of a [PeerLane]
 /// @param to whom the speaker means: an address that belongs to somebody else by now is noticed
 /// @param cluster its id: nodes of another cluster have the same numbers
 /// @param reads versions of the raft engine's messages

@@ -13,7 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/// What another node has, piece by piece. See [PeerFiles#open].
+/// What another node has, piece by piece. See [PeerFileTransfer#open].
 final class PeerInputStream extends InputStream {
 
     /// Pieces that are asked for before they are needed.

@@ -25,7 +25,8 @@ final class PeerTransport {
         return EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     }
 
-    /// @param unheard bytes that the other machine has not confirmed for so long end the connection
+    /// @param userTimeout bytes that the other machine has not confirmed for so long end the
+    ///     connection
     static Bootstrap clientBootstrap(Duration userTimeout) {
         return EPOLL
                 ? new Bootstrap()
@@ -34,7 +35,7 @@ final class PeerTransport {
                 : new Bootstrap().channel(NioSocketChannel.class);
     }
 
-    /// @param unheard see [#caller]
+    /// @param userTimeout see [#clientBootstrap]
     static ServerBootstrap serverBootstrap(Duration userTimeout) {
         return EPOLL
                 ? new ServerBootstrap()

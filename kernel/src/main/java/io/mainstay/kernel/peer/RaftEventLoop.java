@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/// The event loop of [Lane#RAFT], on the thread that the driver of the raft groups gets. Other lanes have another one: a disk that stalls holds up no call.
+/// The event loop of [PeerLane#RAFT], on the thread that the driver of the raft groups gets. Other
+/// lanes have another one: a disk that stalls holds up no call.
 final class RaftEventLoop implements IoPoller, AutoCloseable {
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -30,7 +30,7 @@ final class RejectedConnectionLog {
         this.loop = loop;
     }
 
-    /// @param why behind "a connection from somewhere"
+    /// @param reason behind "a connection from somewhere"
     void log(Level level, Channel from, String reason) {
         String host =
                 from.remoteAddress() instanceof InetSocketAddress address

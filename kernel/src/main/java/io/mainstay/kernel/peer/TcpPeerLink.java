@@ -33,7 +33,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// What connects the nodes of a cluster: frames over TCP on two event loops, one of them for the raft groups ([RaftLoop]), see [Framing]; the first frame of each side is a [Hello].
+/// What connects the nodes of a cluster: frames over TCP on two event loops, one of them for the
+/// raft groups ([RaftEventLoop]), see [PeerFraming]; the first frame of each side is a [PeerHello].
 ///
 /// ```
 /// link = new TcpPeerLink(threads)      nothing happens yet
@@ -42,8 +43,9 @@ import java.util.concurrent.TimeUnit;
 /// RaftGroups.open(.., link, ..)        tells it who this node is: connections are opened
 /// link.listen(address)
 /// ```
-/// A node asks on the connections that it opened and answers on those that others opened to it. What was asked on a connection ends with it: the
-/// asker is told. Lengths are checked before anything is kept.
+/// A node asks on the connections that it opened and answers on those that others opened to it.
+/// What was asked on a connection ends with it: the asker is told. Lengths are checked before
+/// anything is kept.
 public final class TcpPeerLink implements PeerLink, AutoCloseable {
 
     /// Who calls closes a silent connection first, and gives signs of life until then.
@@ -129,7 +131,8 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
 
     /// Listens, and no more where it did before.
     ///
-    /// @param bind a loopback address if the link is not [secured][#secure]; port 0 for a free one
+    /// @param bind a loopback address if the link is not [secured][#enableTls]; port 0 for a free
+    ///     one
     /// @return where others find this node
     /// @throws IOException if the port is taken; it goes on to listen where it did
     public synchronized InetSocketAddress listen(InetSocketAddress bind) throws IOException {
@@ -188,8 +191,10 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
                 INBOUND_IDLE_FACTOR * limits.idleTimeout().toMillis(), 0, 0, TimeUnit.MILLISECONDS);
     }
 
-    /// Says who the other nodes are and where; connections to them are opened, once this node [knows][#begin] who it is, and kept open. May be called again at any time with all of them: who is
-    /// missing then is left and not listened to any more, and who has another address is called there.
+    /// Says who the other nodes are and where; connections to them are opened, once this node
+    /// [knows][#start] who it is, and kept open. May be called again at any time with all of them:
+    /// who is missing then is left and not listened to any more, and who has another address is
+    /// called there.
     ///
     /// @param others by node id; an unresolved address is looked up anew before each attempt
     public synchronized void connect(Map<Integer, InetSocketAddress> others) {
@@ -259,7 +264,8 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         return calls;
     }
 
-    /// Calls on connections of their own, for [PeerFiles]: whatever waits there holds up nobody else.
+    /// Calls on connections of their own, for [PeerFileTransfer]: whatever waits there holds up
+    /// nobody else.
     public PeerCalls bulkCalls() {
         return files;
     }
@@ -274,7 +280,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         bulk.setRateLimit(bytesPerSecond);
     }
 
-    /// Calls of those who have no certificate yet, see [JoinCall]: to be served only.
+    /// Calls of those who have no certificate yet, see [JoinClient]: to be served only.
     public PeerCalls joinCalls() {
         return joins;
     }

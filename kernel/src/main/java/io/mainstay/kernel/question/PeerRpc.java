@@ -59,7 +59,7 @@ public final class PeerRpc {
         return transport;
     }
 
-    /// From now on `answering` is asked by others and by this node.
+    /// From now on `handler` is asked by others and by this node.
     public <Q, A> void serve(RpcMethod<Q, A> method, RequestHandler<Q, A> handler) {
         registrations.put(method.number(), new Registration<>(method, handler));
     }

@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 /// A kind of question.
 ///
 /// @param number on the link, the same in all releases; see [Numbers]
-/// @param patienceMs how long an answer may take
-/// @param question its bytes
-/// @param answer the bytes of what comes back
+/// @param timeoutMs how long an answer may take
+/// @param requestCodec its bytes
+/// @param responseCodec the bytes of what comes back
 /// @param <Q> what is asked
 /// @param <A> what is answered
 public record RpcMethod<Q, A>(int number, long timeoutMs, Codec<Q> requestCodec, Codec<A> responseCodec) {

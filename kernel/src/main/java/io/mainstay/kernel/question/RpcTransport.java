@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Carries [Questions] to other nodes, in the order in which they are asked.
+/// Carries [PeerRpc] to other nodes, in the order in which they are asked.
 public interface RpcTransport {
 
     /// The link of a node without others.
@@ -41,7 +41,7 @@ public interface RpcTransport {
 
     /// Never blocks.
     ///
-    /// @param request at most [Questions#MAX_BYTES]
+    /// @param request at most [PeerRpc#MAX_BYTES]
     /// @return the answer, or an exception at the latest when the time is over, on any thread
     CompletionStage<ByteBuffer> call(int node, ByteBuffer request, Duration timeout);
 

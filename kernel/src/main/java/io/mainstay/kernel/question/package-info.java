@@ -1,4 +1,5 @@
-/// What nodes ask each other about state that is in no log: leases, figures, connections. Start with [Questions].
+/// What nodes ask each other about state that is in no log: leases, figures, connections. Start
+/// with [PeerRpc].
 @NullMarked
 package io.mainstay.kernel.question;
 

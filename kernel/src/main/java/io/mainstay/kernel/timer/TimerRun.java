@@ -45,7 +45,7 @@ final class TimerRun {
         /// A bit for each timer, set when it is gone; `null` as long as all are here.
         long @Nullable [] removedBits;
 
-        /// The lowest key of a timer that is here; may be lower when `lowestIsOld`.
+        /// The lowest key of a timer that is here; may be lower when `lowestIsStale`.
         long lowest = Long.MAX_VALUE;
 
         boolean lowestIsStale;
@@ -74,7 +74,7 @@ final class TimerRun {
         return blocks;
     }
 
-    /// Puts a timer behind all others. Not after [#end].
+    /// Puts a timer behind all others. Not after [#seal].
     void add(long dueMs, long key, long value) {
         Block last = blocks.isEmpty() ? null : blocks.getLast();
         if (last == null || last.count == blockTimers) {

@@ -134,7 +134,7 @@ public final class Timers {
     /// Those that are due, the earliest first. They stay until they are taken.
     ///
     /// @param nowMs the raft group's time
-    /// @param most how many are wanted
+    /// @param max how many are wanted
     public List<Timer> due(long nowMs, int max) {
         List<Timer> due = new ArrayList<>();
         forEach(
@@ -227,14 +227,15 @@ public final class Timers {
         runs().forEach(TimerRun::dropAll);
     }
 
-    /// Names the blocks in use, for [BlockStore#restored].
+    /// Names the blocks in use, for [BlockStore#onRestored].
     public void forEachHandle(LongConsumer each) {
         runs().forEach(run -> run.forEachHandle(each));
     }
 
     /// Writes all for [#read], as longs.
     ///
-    /// @param named blocks in the store as their handles, which mean something to this member only; otherwise their content
+    /// @param asHandles blocks in the store as their handles, which mean something to this member
+    ///     only; otherwise their content
     public void write(LongConsumer out, boolean asHandles) {
         TimersSnapshotCodec.write(this, out, asHandles);
     }

@@ -92,7 +92,7 @@ class ClusterManagerTest {
         return node;
     }
 
-    /// Of a node whose clock shows what [#behind] says.
+    /// Of a node whose clock shows what [#clockLag] says.
     private Platform platform(String name) throws IOException {
         Platform real = RealPlatform.at(directory.resolve(name));
         Clock clock =

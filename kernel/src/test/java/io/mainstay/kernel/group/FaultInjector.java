@@ -18,7 +18,7 @@ final class FaultInjector {
     private final Runnable onThrow;
     private volatile @Nullable Part armed;
 
-    /// @param told each time when something was made to throw
+    /// @param onThrow each time when something was made to throw
     FaultInjector(Runnable onThrow) {
         this.onThrow = onThrow;
     }

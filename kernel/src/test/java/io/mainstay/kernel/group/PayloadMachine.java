@@ -23,7 +23,7 @@ final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long>
     private record Item(long address, int bytes, int crc) {}
 
     sealed interface Command {
-        /// @param most more than so many are not kept: then one of them goes
+        /// @param maxItems more than so many are not kept: then one of them goes
         record Put(long number, int maxItems, long address, int bytes, int crc) implements Command {}
 
         record Remove(long number) implements Command {}

@@ -131,9 +131,11 @@ final class SimChecker {
                 term);
     }
 
-    /// A leader stamps entries with the group's time. That goes on as time does, whoever leads and whatever its clock says: nothing is due before it is.
+    /// A leader stamps entries with the group's time. That goes on as time does, whoever leads and
+    /// whatever its clock says: nothing is due before it is.
     ///
-    /// @param carried whether the leader knows how long the last stamp is ago: only a process that has heard nobody takes its own clock
+    /// @param continuous whether the leader knows how long the last stamp is ago: only a process
+    ///     that has heard nobody takes its own clock
     void onTimestamp(int node, int group, long ms, long nanos, boolean continuous) {
         GroupModel truth = groups.get(group);
         long passedMs = (nanos - truth.stampedNanos) / 1_000_000;
@@ -269,7 +271,8 @@ final class SimChecker {
         return groups.get(group).acknowledged;
     }
 
-    /// A read that was asked for when `floor` was acknowledged is served from a state that holds everything up to `shown`.
+    /// A read that was asked for when `floor` was acknowledged is served from a state that holds
+    /// everything up to `published`.
     void onReadServed(int node, int group, long floor, long published) {
         counts.readsServed++;
         require(

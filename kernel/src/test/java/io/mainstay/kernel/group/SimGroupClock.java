@@ -13,7 +13,8 @@ final class SimGroupClock extends GroupClock {
     private long lastNanos;
 
     interface TimestampListener {
-        /// @param carried whether this process has heard or made an earlier stamp: then it knows how long that is ago
+        /// @param continuous whether this process has heard or made an earlier stamp: then it knows
+        ///     how long that is ago
         void onTimestamp(long ms, long nanos, boolean continuous);
     }
 

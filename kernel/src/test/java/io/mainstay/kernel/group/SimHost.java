@@ -66,19 +66,19 @@ public final class SimHost {
         return member.publishedOffsets[group];
     }
 
-    /// Runs `body` after so long, unless the process has ended.
+    /// Runs `task` after so long, unless the process has ended.
     public void schedule(long nanos, Runnable task) {
         if (isAlive()) {
             member.schedule(nanos, task);
         }
     }
 
-    /// Runs `body` after so long, whatever becomes of the node.
+    /// Runs `task` after so long, whatever becomes of the node.
     public void scheduleExternal(long nanos, Runnable task) {
         member.scheduleExternal(nanos, task);
     }
 
-    /// Runs `body` again and again, at once for the first time.
+    /// Runs `task` again and again, at once for the first time.
     public void every(long nanos, Runnable task) {
         schedule(
                 0,

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /// Links between all members that lose, delay, repeat and reorder frames, and are cut in one or both directions.
 final class SimNetwork {
 
-    /// Of a [Frame]; the group stands before it and the api behind.
+    /// Of a [RaftFrame]; the group stands before it and the api behind.
     private static final int KIND_POSITION = 4;
 
     private static final long CALL_TIMEOUT_NANOS = 500 * SimScheduler.MS;

@@ -168,7 +168,7 @@ final class SimNode {
         return simulation.workload;
     }
 
-    /// Runs `body` if this life of the node goes on.
+    /// Runs `task` if this life of the node goes on.
     void schedule(long nanos, Runnable task) {
         int started = incarnation;
         scheduler.schedule(

@@ -171,7 +171,7 @@ final class SteppedNode {
         return proposal;
     }
 
-    /// A command for the group's [Shelf].
+    /// A command for the group's [PayloadMachine].
     CompletableFuture<ProposalOutcome> proposeToPayloadMachine(int group, ByteBuffer command) {
         CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, told::complete);

@@ -45,7 +45,7 @@ class TcpClusterTest {
         final List<ProbeMachine> machines = new ArrayList<>();
         boolean closed;
 
-        /// @param founded together with all others, or by one that the others join
+        /// @param bootstrappedTogether together with all others, or by one that the others join
         ClusterNode(int id, boolean bootstrappedTogether) throws Exception {
             Platform platform = RealPlatform.at(directory.resolve("node-" + id));
             new NodeIdentity(

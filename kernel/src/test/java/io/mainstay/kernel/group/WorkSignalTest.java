@@ -84,7 +84,8 @@ class WorkSignalTest {
         thread.join();
     }
 
-    /// The thread's turn begins `works`, and goes on until `mayEnd`; a turn after the first one only counts.
+    /// The thread's turn begins `working`, and goes on until `mayEnd`; a turn after the first one
+    /// only counts.
     private Thread started(AtomicInteger iterations, CountDownLatch working, CountDownLatch mayEnd) {
         Thread thread =
                 new Thread(

@@ -125,7 +125,7 @@ public final class SystemThreads implements Threads {
         };
     }
 
-    /// @param end tells the thread's body to end
+    /// @param stopSignal tells the thread's body to end
     private record ThreadHandle(Thread thread, Runnable stopSignal) implements Handle {
         @Override
         public void close() {

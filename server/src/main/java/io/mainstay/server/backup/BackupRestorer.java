@@ -33,10 +33,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Makes a data directory of a backup: the files as they were, and a new journal with the same records.
+/// Makes a data directory of a backup: the files as they were, and a new journal with the same
+/// records.
 ///
-/// While the file [#UNFINISHED] is there no node starts on the directory, so one that a crash or a full disk left half done is never taken for a node; the same command begins it
-/// again. The directory belongs to a new cluster.
+/// While the file [#UNFINISHED_MARKER] is there no node starts on the directory, so one that a
+/// crash or a full disk left half done is never taken for a node; the same command begins it again.
+/// The directory belongs to a new cluster.
 public final class BackupRestorer {
 
     /// Its presence means that a restore began here and did not come to its end.

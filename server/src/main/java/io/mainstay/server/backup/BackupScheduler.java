@@ -49,7 +49,7 @@ public final class BackupScheduler implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 20;
     private static final DateTimeFormatter TIMESTAMP_FORMAT = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssX");
 
-    /// @param folder gets the backups; made if missing
+    /// @param directory gets the backups; made if missing
     /// @param hours of the day at which one is made, 0 to 23, in `zone`
     /// @param keep how many stay, at least 1
     public record Plan(Path directory, SortedSet<Integer> hours, int keep, ZoneId zone) {

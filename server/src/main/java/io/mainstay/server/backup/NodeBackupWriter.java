@@ -29,9 +29,10 @@ import java.util.function.Consumer;
 
 /// Copies a running node as a power cut at one moment would leave it.
 ///
-/// First come the files that snapshots need, then the journal up to a position that is synced. The kernel keeps both meanwhile, see [RaftGroups#keepFiles], and
-/// clients are served as ever. As one position cuts the logs of all raft groups, nothing that was answered before is missing in one and there in another. A node of
-/// several first waits until it has what the others answered.
+/// First come the files that snapshots need, then the journal up to a position that is synced. The
+/// kernel keeps both meanwhile, see [RaftGroups#pinFiles], and clients are served as ever. As one
+/// position cuts the logs of all raft groups, nothing that was answered before is missing in one
+/// and there in another. A node of several first waits until it has what the others answered.
 public final class NodeBackupWriter implements NodeBackup {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeBackupWriter.class);

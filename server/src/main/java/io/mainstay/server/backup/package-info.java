@@ -1,4 +1,5 @@
-/// Backups of a whole node: [BackupMaker] copies what a start would need while the node runs, [Restore] makes a data directory of it.
+/// Backups of a whole node: [NodeBackupWriter] copies what a start would need while the node runs,
+/// [BackupRestorer] makes a data directory of it.
 @NullMarked
 package io.mainstay.server.backup;
 

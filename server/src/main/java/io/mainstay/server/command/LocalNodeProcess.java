@@ -103,7 +103,7 @@ final class LocalNodeProcess {
         return Files.exists(home.resolve(name).resolve("identity"));
     }
 
-    /// @param more options
+    /// @param extraArguments options
     void start(List<String> extraArguments) throws IOException {
         Files.deleteIfExists(file(".json"));
         List<String> command = new ArrayList<>();

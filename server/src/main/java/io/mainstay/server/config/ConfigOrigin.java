@@ -3,7 +3,7 @@ package io.mainstay.server.config;
 /// Where a value came from.
 ///
 /// @param layer see [Layer]
-/// @param where for people: a flag, the name of a variable, `file:line`
+/// @param location for people: a flag, the name of a variable, `file:line`
 public record ConfigOrigin(Layer layer, String location) {
 
     /// Later ones go before earlier ones.

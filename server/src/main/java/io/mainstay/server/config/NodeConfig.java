@@ -9,7 +9,8 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 
-/// Everything that a node is made from, checked. See [Settings] for units and ranges; what belongs to one domain or head is in `values` only.
+/// Everything that a node is made from, checked. See [SettingsCatalog] for units and ranges; what
+/// belongs to one domain or head is in `values` only.
 ///
 /// @param values of all keys
 /// @param dataDir of this node alone

@@ -25,7 +25,7 @@ public final class ResolvedConfig implements SettingValues {
         return settings;
     }
 
-    /// In the order of [Settings#all()].
+    /// In the order of [SettingsCatalog#all()].
     public List<Value> all() {
         return settings.all().stream().map(setting -> value(setting.key())).toList();
     }

@@ -77,7 +77,7 @@ public final class SettingsCatalog {
         return byKey.get(key);
     }
 
-    /// The known key that is nearest to `wrong`, if one is near enough to be meant.
+    /// The known key that is nearest to `misspelled`, if one is near enough to be meant.
     public Optional<String> nearest(String misspelled) {
         return nearest(misspelled, List.copyOf(byKey.keySet()));
     }

@@ -52,7 +52,8 @@ public final class TlsFileValidator {
         }
     }
 
-    /// When the node's own certificate ends, or nothing if that cannot be read: [#objection] says why.
+    /// When the node's own certificate ends, or nothing if that cannot be read: [#findProblem] says
+    /// why.
     public static Optional<Instant> certificateExpiry(TlsKeyFiles tls) {
         try {
             return Optional.of(

@@ -14,8 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The node's last day: each [Series] every five seconds of the last hour and every minute of the last day, and events. Some 2 MB in memory and as much on disk,
-/// whatever the node has. What is told to it is in its files on return, so a process that is killed loses nothing but the step that it was in. Thread-safe.
+/// The node's last day: each [HistorySeries] every five seconds of the last hour and every minute
+/// of the last day, and events. Some 2 MB in memory and as much on disk, whatever the node has.
+/// What is told to it is in its files on return, so a process that is killed loses nothing but the
+/// step that it was in. Thread-safe.
 ///
 /// Of a minute the mean is kept of what is a rate, and of a level the worst moment.
 public final class NodeHistory implements AutoCloseable {
@@ -69,7 +71,7 @@ public final class NodeHistory implements AutoCloseable {
 
     /// Keeps the figures of the step that ended a moment ago.
     ///
-    /// @param sample in the order of [Series]; NaN: not known
+    /// @param sample in the order of [HistorySeries]; NaN: not known
     public synchronized void add(double[] sample) {
         long stepStartMs = clock.wallMs() - STEP_MS;
         hour.put(stepStartMs, sample);

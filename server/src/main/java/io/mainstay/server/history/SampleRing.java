@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 final class SampleRing implements Closeable {
 
     /// @param atMs Unix time at which its step began
-    /// @param values in the order of [Series]; NaN: not known
+    /// @param values in the order of [HistorySeries]; NaN: not known
     record Sample(long atMs, double[] values) {}
 
     private static final HistorySeries[] ALL = HistorySeries.values();

@@ -48,7 +48,7 @@ final class SlotFile implements Closeable {
     /// Opens the file, or makes it.
     ///
     /// @param names what the bytes of a slot are; at most 4,000 bytes
-    /// @param found hears of each slot that was there, with the names of its file
+    /// @param onSlot hears of each slot that was there, with the names of its file
     static SlotFile open(
             Disk disk,
             String name,

@@ -1,4 +1,4 @@
-/// What the program is made of. Start with [House].
+/// What the program is made of. Start with [ServerModules].
 @NullMarked
 package io.mainstay.server.house;
 

@@ -30,7 +30,8 @@ public final class AdminUserBootstrap {
     /// Durable on return.
     ///
     /// @param password null: a random one
-    /// @param anyway also if there are users; the one of that name gets the password and becomes an admin
+    /// @param force also if there are users; the one of that name gets the password and becomes an
+    ///     admin
     /// @throws IOException with a sentence for people
     public static Result create(
             NodeConfig config, String name, @Nullable String password, boolean force)

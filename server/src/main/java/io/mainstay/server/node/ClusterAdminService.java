@@ -40,7 +40,7 @@ final class ClusterAdminService implements ClusterAdmin {
 
     /// @param address of this node for others, if an invitation names no port
     /// @param loopback whether clients of other machines do not reach this node
-    /// @param alone queues that are on a node only, by names
+    /// @param singleReplicaQueues queues that are on a node only, by names
     ClusterAdminService(
             ClusterManager cluster,
             RaftGroups groups,

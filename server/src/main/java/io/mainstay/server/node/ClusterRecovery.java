@@ -25,8 +25,8 @@ public final class ClusterRecovery {
     ///
     /// @param others where the nodes are that it knew, by number
     /// @param entries of all logs together: of several survivors the one with most has most
-    /// @param last when the last of them was made, as its leader's clock said
-    /// @param queues whether it has a copy of queues, topics and transactions
+    /// @param lastEntryTime when the last of them was made, as its leader's clock said
+    /// @param hasDataReplicas whether it has a copy of queues, topics and transactions
     public record Survivor(
             Map<Integer, String> others,
             Map<Integer, String> names,

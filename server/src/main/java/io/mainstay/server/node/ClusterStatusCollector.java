@@ -38,7 +38,7 @@ final class ClusterStatusCollector {
     private final String name;
 
     /// @param name of this node, as its people named it
-    /// @param room what it has for copies of queues
+    /// @param capacity what it has for copies of queues
     ClusterStatusCollector(
             ClusterManager cluster,
             RaftGroups groups,
@@ -113,7 +113,8 @@ final class ClusterStatusCollector {
                 .toCompletableFuture();
     }
 
-    /// As [#take], within two seconds; a replica that is a single entry behind counts as lagging.
+    /// As [#collect], within two seconds; a replica that is a single entry behind counts as
+    /// lagging.
     CompletableFuture<ClusterStatusSnapshot> collectOnce() {
         Map<Integer, String> names = cluster.members().names();
         names.putIfAbsent(groups.nodeId(), name);

@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 ///
 /// @param names of all nodes, by number
 /// @param reports of the nodes that answered, by number
-/// @param clocks of these nodes: how many milliseconds each is ahead of the one that asked
+/// @param clockOffsetsMs of these nodes: how many milliseconds each is ahead of the one that asked
 /// @param writtenBytes what they have written of each raft group, by node and group
-/// @param rooms what they have for copies of queues
+/// @param capacities what they have for copies of queues
 /// @param caughtUp replicas that were behind in `reports` and had applied all of that shortly after
 /// @param impairments of the nodes that have any
 record ClusterStatusSnapshot(

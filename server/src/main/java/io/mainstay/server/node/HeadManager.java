@@ -26,7 +26,8 @@ final class HeadManager {
 
     /// Starts those that are turned on, one after the other.
     ///
-    /// @param queues whether this node has a copy of what queues, topics and transactions hold
+    /// @param hasDataReplicas whether this node has a copy of what queues, topics and transactions
+    ///     hold
     /// @param parts takes each as soon as it runs
     /// @throws IOException of the first that cannot start; those before it are in `parts`
     void start(List<HeadFactory> factories, HeadContext context, boolean hasDataReplicas, CloseableStack parts)

@@ -34,7 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/// Fills the node's [History]: figures at each of its steps, and each second what began or ended.
+/// Fills the node's [NodeHistory]: figures at each of its steps, and each second what began or
+/// ended.
 final class HistorySampler implements AutoCloseable {
 
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);

@@ -36,8 +36,8 @@ final class LocalReplicaManager {
     private final CompletableFuture<String> restartRequested;
     private int ticksMissing;
 
-    /// @param takesCopies whether this node may have copies of queues
-    /// @param startsAnew completes with a sentence when this node is to start again
+    /// @param acceptsReplicas whether this node may have copies of queues
+    /// @param restartRequested completes with a sentence when this node is to start again
     LocalReplicaManager(
             ClusterManager cluster,
             RaftGroups groups,
@@ -65,7 +65,7 @@ final class LocalReplicaManager {
         return preference(members, node) == ClusterMember.ReplicaPreference.ELSEWHERE;
     }
 
-    /// Does it, if [#mayChange].
+    /// Does it, if [#mayNeedChange].
     void reconcile(ClusterStatusSnapshot now) {
         Collection<ClusterMember> members = cluster.members().byNode().values();
         int self = groups.nodeId();

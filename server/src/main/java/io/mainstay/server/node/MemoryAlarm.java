@@ -4,14 +4,18 @@ import io.mainstay.platform.Clock;
 
 import java.time.Duration;
 
-/// Whether memory is so short that publishers must wait. A queue takes little heap however long it is, but connections, unsettled deliveries, open
-/// transactions and queues themselves do take some, and a process without memory is gone: the watermark stops what makes them grow before that.
+/// Whether memory is so short that publishers must wait. A queue takes little heap however long it
+/// is, but connections, unsettled deliveries, open transactions and queues themselves do take some,
+/// and a process without memory is gone: the watermark stops what makes them grow before that.
 ///
-/// It rings at the watermark and ends [#SLACK] below it. What is alive is known by a collection only, and the next one may come when it is too late: when the old
-/// generation is nearly full, half way from the watermark, garbage is collected, not more often than every [#LOOK_CLOSER].
+/// It rings at the watermark and ends [#HYSTERESIS] below it. What is alive is known by a
+/// collection only, and the next one may come when it is too late: when the old generation is
+/// nearly full, half way from the watermark, garbage is collected, not more often than every
+/// [#MIN_GC_INTERVAL].
 ///
-/// While the heap is why it rings, garbage is collected every [#COLLECT]: where nothing is published little is
-/// allocated, and nobody would notice that consumers have made room. [#look] is called by one thread; others may ask.
+/// While the heap is why it rings, garbage is collected every [#ALARM_GC_INTERVAL]: where nothing
+/// is published little is allocated, and nobody would notice that consumers have made room.
+/// [#check] is called by one thread; others may ask.
 final class MemoryAlarm {
 
     /// Share of what there is.

@@ -14,8 +14,9 @@ import java.lang.management.OperatingSystemMXBean;
 ///
 /// @param freeBytes of the disk with the data directory; -1 if they are not known
 /// @param journalBytes what the node's journal takes: copies of queues are in there
-/// @param busyPercent the work of its machine in the last minute, by that of all its processors; above 100 some of it waits. 0 where the system does not tell
-/// @param takesCopies whether it may have copies of queues
+/// @param busyPercent the work of its machine in the last minute, by that of all its processors;
+///     above 100 some of it waits. 0 where the system does not tell
+/// @param acceptsReplicas whether it may have copies of queues
 record NodeCapacity(long freeBytes, long journalBytes, int busyPercent, boolean acceptsReplicas) {
 
     /// Of a node of an earlier release.

@@ -50,8 +50,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
-/// What a node is without its heads: the data directory with its lock, journal, raft groups and domains, all of them
-/// ready. Nobody can reach it from outside the process, and no lease ends before the domains are [opened][Domain#opened].
+/// What a node is without its heads: the data directory with its lock, journal, raft groups and
+/// domains, all of them ready. Nobody can reach it from outside the process, and no lease ends
+/// before the domains are [opened][Domain#onListening].
 ///
 /// @param services what the domains offer
 /// @param domains in the order in which they were started
@@ -91,7 +92,7 @@ record NodeCore(
 
     /// As the others.
     ///
-    /// @param watch hears what it does
+    /// @param progress hears what it does
     static NodeCore open(NodeConfig config, NodeServices services, StartupProgressLogger progress) throws IOException {
         CloseableStack parts = new CloseableStack();
         try {

@@ -30,10 +30,11 @@ import java.util.function.Supplier;
 /// @param vitals of all nodes
 /// @param callsPaused whether calls to branches and jobs are paused
 /// @param clocks which clocks of the cluster differ, a sentence; empty if none does
-/// @param backupFailure why the last backup that was due is not there, see [io.mainstay.server.backup.BackupSchedule#failure]
+/// @param backupFailure why the last backup that was due is not there, see
+///     [io.mainstay.server.backup.BackupScheduler#failure]
 /// @param ready whether clients are served
 /// @param notes what is worth a look though the node is well: sentences without their ends
-/// @param certificateEnd when the certificate ends that clients are shown; `null` without TLS
+/// @param certificateExpiry when the certificate ends that clients are shown; `null` without TLS
 record NodeHealth(
         RaftGroups groups,
         ClusterManager cluster,

@@ -29,7 +29,7 @@ final class NodeOverview {
 
     /// @param addresses URL of each head that listens, by its name
     /// @param health see [NodeHealth]
-    /// @param neededBytes memory without what the next collection frees, as the history has it
+    /// @param liveBytes memory without what the next collection frees, as the history has it
     NodeOverview(
             String nodeId,
             BuildInfo build,

@@ -5,8 +5,9 @@ import java.util.List;
 
 /// What happens if a node is taken out of the cluster for good.
 ///
-/// @param objection why it cannot be, a sentence; empty if it can
-/// @param losesData whether something is on no other node, as far as is known: only who says so may go on
+/// @param problem why it cannot be, a sentence; empty if it can
+/// @param losesData whether something is on no other node, as far as is known: only who says so may
+///     go on
 /// @param steps what will happen, a sentence each
 record NodeRemovalPlan(String problem, boolean losesData, List<String> steps) {
 
@@ -24,8 +25,8 @@ record NodeRemovalPlan(String problem, boolean losesData, List<String> steps) {
                         queues.size() > MAX_LISTED ? " and others" : "");
     }
 
-    /// @param alone queues that are on this node only
-    /// @param voters how many nodes vote in a cluster of so many
+    /// @param singleReplicaQueues queues that are on this node only
+    /// @param voterCount how many nodes vote in a cluster of so many
     static NodeRemovalPlan of(
             ClusterStatusSnapshot now,
             int node,

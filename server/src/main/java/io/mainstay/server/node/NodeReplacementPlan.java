@@ -10,15 +10,16 @@ import java.util.stream.Collectors;
 
 /// What happens if another node takes the place of one.
 ///
-/// @param objection why it cannot be, a sentence; empty if it can
-/// @param needsMachine whether a new machine must join for it
-/// @param losesData whether something is on that node only: it stays until that is gone, or somebody says that it may be lost
-/// @param stay how many nodes must stay before it goes
+/// @param problem why it cannot be, a sentence; empty if it can
+/// @param needsNewMachine whether a new machine must join for it
+/// @param losesData whether something is on that node only: it stays until that is gone, or
+///     somebody says that it may be lost
+/// @param minRemainingNodes how many nodes must stay before it goes
 /// @param steps what will happen, a sentence each
 record NodeReplacementPlan(
         String problem, boolean needsNewMachine, boolean losesData, int minRemainingNodes, List<String> steps) {
 
-    /// @param alone queues that are on this node only
+    /// @param singleReplicaQueues queues that are on this node only
     static NodeReplacementPlan of(
             ClusterStatusSnapshot now, Collection<ClusterMember> members, int node, List<String> singleReplicaQueues) {
         String name = now.name(node);

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 /// What a node answers when it is asked how its part of the cluster is.
 ///
 /// @param wallMs its clock, in Unix milliseconds
-/// @param writtenBytes of entries of each raft group since the node started, by the group's id; empty from a node of an earlier release
-/// @param room what it has for copies of queues
+/// @param writtenBytes of entries of each raft group since the node started, by the group's id;
+///     empty from a node of an earlier release
+/// @param capacity what it has for copies of queues
 record NodeReport(
         List<RaftGroupReport> groups, long wallMs, Map<Integer, Long> writtenBytes, NodeCapacity capacity) {
 
@@ -48,7 +49,8 @@ record NodeReport(
 
     /// How far its clock is ahead, if the answer was made halfway.
     ///
-    /// @param askedMs when it was asked, and `answeredMs` when the answer came, by the clock of who asked
+    /// @param requestMs when it was asked, and `responseMs` when the answer came, by the clock of
+    ///     who asked
     long clockOffsetMs(long requestMs, long responseMs) {
         return wallMs == 0 ? 0 : wallMs - (requestMs + responseMs) / 2;
     }

@@ -32,7 +32,7 @@ final class ProtectionEventReporter {
 
     /// To be called each second.
     ///
-    /// @param now what is held at present, with a sentence that says why: the widest rule first
+    /// @param current what is held at present, with a sentence that says why: the widest rule first
     void tick(long nowMs, Map<String, String> current) {
         boolean isNewIncident = suspended.isEmpty();
         if (isNewIncident && current.isEmpty()) {

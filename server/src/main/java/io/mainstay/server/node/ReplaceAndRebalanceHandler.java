@@ -16,14 +16,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
-/// What moves between the nodes of the cluster because people ask for it. See [io.mainstay.head.base.ClusterStatus] for the answers.
+/// What moves between the nodes of the cluster because people ask for it. See
+/// [io.mainstay.head.base.ClusterAdmin] for the answers.
 final class ReplaceAndRebalanceHandler {
 
     private final ClusterManager cluster;
     private final ClusterStatusCollector collector;
     private final IntFunction<List<String>> singleReplicaQueues;
 
-    /// @param alone queues that are on a node only, by names
+    /// @param singleReplicaQueues queues that are on a node only, by names
     ReplaceAndRebalanceHandler(ClusterManager cluster, ClusterStatusCollector collector, IntFunction<List<String>> singleReplicaQueues) {
         this.cluster = cluster;
         this.collector = collector;
@@ -82,8 +83,9 @@ final class ReplaceAndRebalanceHandler {
                         });
     }
 
-    /// @param measured how long the nodes are watched for what each raft group has to do
-    /// @param byTurns forgets what was asked for before: each node leads as many groups as the next one
+    /// @param sampleTime how long the nodes are watched for what each raft group has to do
+    /// @param roundRobin forgets what was asked for before: each node leads as many groups as the
+    ///     next one
     CompletionStage<Map<String, Object>> rebalance(
             Duration sampleTime, boolean roundRobin, boolean dryRun) {
         if (cluster.members().byNode().size() < 2) {

@@ -16,8 +16,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/// Brings replacements to their end: who was replaced is taken out when nothing needs it any more. Who votes is [VoterPlan]'s, who has copies of queues that of [CopiesHere].
-/// One thread.
+/// Brings replacements to their end: who was replaced is taken out when nothing needs it any more.
+/// Who votes is [VoterPlan]'s, who has copies of queues that of [LocalReplicaManager]. One thread.
 final class ReplacementReconciler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplacementReconciler.class);
@@ -30,7 +30,7 @@ final class ReplacementReconciler {
     private final IntFunction<List<String>> singleReplicaQueues;
     private final LocalReplicaManager localReplicas;
 
-    /// @param alone queues that are on a node only
+    /// @param singleReplicaQueues queues that are on a node only
     ReplacementReconciler(
             ClusterManager cluster,
             RaftGroups groups,

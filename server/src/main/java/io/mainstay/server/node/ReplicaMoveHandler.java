@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/// Copies of queues that go from one node to another because people ask for it. See [io.mainstay.head.base.ClusterStatus] for the answers.
+/// Copies of queues that go from one node to another because people ask for it. See
+/// [io.mainstay.head.base.ClusterAdmin] for the answers.
 final class ReplicaMoveHandler {
 
     private final ClusterManager cluster;

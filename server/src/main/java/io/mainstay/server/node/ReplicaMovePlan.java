@@ -14,13 +14,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Whose copies of queues go to which node: all that one has, since topics, transactions, jobs and backups need them together. One node after the other.
+/// Whose copies of queues go to which node: all that one has, since topics, transactions, jobs and
+/// backups need them together. One node after the other.
 ///
-/// @param objection why it cannot be, a sentence; empty if it can
+/// @param problem why it cannot be, a sentence; empty if it can
 /// @param moves empty: the copies lie well
 record ReplicaMovePlan(String problem, List<Move> moves) {
 
-    /// @param why one node is better than the other, half a sentence
+    /// @param reason one node is better than the other, half a sentence
     record Move(int from, int to, String reason) {
 
         /// What will happen, a sentence each.

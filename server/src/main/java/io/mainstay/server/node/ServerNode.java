@@ -45,7 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/// One running node: its [Core], then its heads, ended in the reverse order.
+/// One running node: its [NodeCore], then its heads, ended in the reverse order.
 public final class ServerNode implements StartedNode {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);

@@ -46,7 +46,7 @@ final class StartupProgressLogger implements AutoCloseable {
 
     /// The same where it changes meanwhile.
     ///
-    /// @param does asked by another thread
+    /// @param description asked by another thread
     void step(Supplier<String> description) {
         step = description;
     }

@@ -13,9 +13,10 @@ record StartupReadiness(RaftGroups groups, ClusterManager cluster) {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /// Waits for the other nodes of its cluster as long as it takes, since a start anew would not find more of them; and for its own raft groups as long as they get on.
+    /// Waits for the other nodes of its cluster as long as it takes, since a start anew would not
+    /// find more of them; and for its own raft groups as long as they get on.
     ///
-    /// @param stuck without any progress of theirs for so long it gives up
+    /// @param stallTimeout without any progress of theirs for so long it gives up
     /// @return false if it gave up, or if a raft group needs a later release
     boolean await(Duration stallTimeout) throws InterruptedException {
         long before = -1;

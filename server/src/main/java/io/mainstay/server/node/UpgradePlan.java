@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 ///
 /// @param from the format level that is written
 /// @param to the one that would be
-/// @param objection why it cannot be raised, a sentence; empty if it can, or need not
+/// @param problem why it cannot be raised, a sentence; empty if it can, or need not
 record UpgradePlan(int from, int to, String problem) {
 
     static UpgradePlan of(Placement placement, ClusterMembers members) {

@@ -19,8 +19,9 @@ import java.util.logging.Logger;
 
 /// Traces of the node, sent to a collector by OTLP over HTTP.
 ///
-/// What is sampled is decided where a message or a request comes in ([SpanSource]); spans that ended wait in a queue for a thread of their own, which sends them. Nothing
-/// else ever waits for the collector: where it is slow or gone, spans are lost and counted.
+/// What is sampled is decided where a message or a request comes in ([SpanSampler]); spans that
+/// ended wait in a queue for a thread of their own, which sends them. Nothing else ever waits for
+/// the collector: where it is slow or gone, spans are lost and counted.
 public final class NodeTracing implements AutoCloseable {
 
     private static final String NAME = "io.mainstay";
@@ -34,7 +35,8 @@ public final class NodeTracing implements AutoCloseable {
 
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
-    /// The exporter tells of each failure by itself; [Collector] tells once. Held here, as the JDK forgets levels of loggers that nobody holds.
+    /// The exporter tells of each failure by itself; [CountingSpanExporter] tells once. Held here,
+    /// as the JDK forgets levels of loggers that nobody holds.
     private static final Logger EXPORTERS_LOG = Logger.getLogger("io.opentelemetry.exporter");
 
     static {

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// The calls of [PeerFiles], for the golden-byte tests.
+/// The calls of [PeerFileTransfer], for the golden-byte tests.
 public final class PeerFileFormats {
 
     public static final List<GoldenFormat<?>> ALL =

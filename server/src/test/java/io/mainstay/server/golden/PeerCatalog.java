@@ -23,7 +23,7 @@ import java.util.List;
 
 /// Every format that is not a state machine's: peer frames, and values stored inside other formats.
 ///
-/// Package-private codecs are listed by a class in their own package. A `static` [Question] is
+/// Package-private codecs are listed by a class in their own package. A `static` [RpcMethod] is
 /// found without being listed.
 final class PeerCatalog {
 

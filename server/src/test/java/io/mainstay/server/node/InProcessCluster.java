@@ -46,7 +46,7 @@ final class InProcessCluster implements AutoCloseable {
 
     /// Starts a node that was closed.
     ///
-    /// @param more settings that it has now
+    /// @param overrides settings that it has now
     NodeCore restart(String name, Map<String, String> overrides) throws IOException, ConfigException {
         return start(name, overrides);
     }

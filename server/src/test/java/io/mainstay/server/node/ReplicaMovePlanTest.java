@@ -41,7 +41,7 @@ class ReplicaMovePlanTest {
                 new ClusterMember(node, "n" + node, "d" + node, "", new TreeMap<>(attributes), zone, "", 1));
     }
 
-    /// All nodes answer but `away`, and all of `voters` have what queues hold.
+    /// All nodes answer but `unreachable`, and all of `voters` have what queues hold.
     private ClusterStatusSnapshot snapshot(int unreachable, Integer... voters) {
         Map<Integer, String> names = new TreeMap<>();
         Map<Integer, List<RaftGroupReport>> reports = new TreeMap<>();

@@ -10,15 +10,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Hosts that are network namespaces of the Linux kernel, on a switch in the namespace of this JVM, which has to be one of its own: [#command] starts a program in it.
-/// `nftables` drops what a cut link would lose, so each side sees what it sees when a cable is out: silence.
+/// Hosts that are network namespaces of the Linux kernel, on a switch in the namespace of this JVM,
+/// which has to be one of its own: [#isolatedJava] starts a program in it. `nftables` drops what a
+/// cut link would lose, so each side sees what it sees when a cable is out: silence.
 ///
 /// ```
 ///   127.77.0.1   127.77.0.2   127.77.0.3      one namespace each
 ///       └────────────┼────────────┘
 ///              127.77.0.100                   this JVM, with the clients
 /// ```
-/// The addresses are of loopback, which a node serves without users, and the kernel is told to route them.
+/// The addresses are of loopback, which a node serves without users, and the kernel is told to
+/// route them.
 public final class NamespaceNetwork implements TestNetwork {
 
     private static final int PEER_PORT = 7000;
@@ -56,7 +58,7 @@ public final class NamespaceNetwork implements TestNetwork {
     /// Hosts whose table has cuts.
     private final Set<Integer> hostsWithCuts = new TreeSet<>();
 
-    /// @param folder gets a script for each host
+    /// @param directory gets a script for each host
     public NamespaceNetwork(int size, Path directory) {
         shell(LOOPBACK + SWITCH);
         for (int i = 1; i <= size; i++) {
@@ -74,7 +76,7 @@ public final class NamespaceNetwork implements TestNetwork {
 
     /// A `java` whose programs run in a network of their own. All that they start ends with them.
     ///
-    /// @param folder gets the script
+    /// @param directory gets the script
     public static Path isolatedJava(Path directory) {
         return WrapperScript.write(directory.resolve("java-apart"), UNSHARE_COMMAND + " " + JavaProcess.sameJava());
     }

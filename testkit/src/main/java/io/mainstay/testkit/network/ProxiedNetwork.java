@@ -28,7 +28,7 @@ public final class ProxiedNetwork implements TestNetwork {
 
     private final List<FaultProxy> cutLinks = new ArrayList<>();
 
-    /// @param folder gets the lists of names
+    /// @param directory gets the lists of names
     public ProxiedNetwork(int size, Path directory) {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < size; i++) {

@@ -37,7 +37,7 @@ public final class LoadBalancer {
 
     /// @param view it was made from
     /// @param up all that want traffic
-    /// @param near those of them that are in the caller's zone
+    /// @param sameZone those of them that are in the caller's zone
     private record MemberSnapshot(
             @org.jspecify.annotations.Nullable ServiceView view, Member[] up, Member[] sameZone) {}
 
@@ -59,7 +59,8 @@ public final class LoadBalancer {
         return new LoadBalancer(views, policy, "", Ejection.DEFAULT, System::nanoTime);
     }
 
-    /// Prefers instances of `own` zone while at least half of them are not ejected; the others help out then.
+    /// Prefers instances of `localZone` zone while at least half of them are not ejected; the
+    /// others help out then.
     public LoadBalancer zoneFirst(String localZone) {
         return new LoadBalancer(views, policy, localZone, rules, nanoTime);
     }

@@ -25,7 +25,7 @@ final class AbandonableAttempt<T> implements Runnable {
         this.call = call;
     }
 
-    /// @param mostMs for the caller to wait; 0: for ever
+    /// @param maxMs for the caller to wait; 0: for ever
     static <T> T run(
             Attempt<T> attempt, String service, long maxMs, GuardedCall call, Executor executor)
             throws IOException {

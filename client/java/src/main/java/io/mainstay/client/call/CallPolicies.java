@@ -56,7 +56,7 @@ public final class CallPolicies implements AutoCloseable {
     }
 
     /// @param node address of its admin API, `http://localhost:8700`
-    /// @param every how often what is known is read again
+    /// @param refreshInterval how often what is known is read again
     public static CallPolicies of(URI node, Credentials credentials, Duration refreshInterval) {
         return new CallPolicies(node, credentials, refreshInterval);
     }

@@ -34,7 +34,7 @@ final class CircuitBreakerBulkhead {
 
     private record Waiter(CompletableFuture<GuardedCall> permit, Supplier<GuardedCall> call) {}
 
-    /// @param threads whether each call has one of its own
+    /// @param threadPerCall whether each call has one of its own
     CircuitBreakerBulkhead(boolean threadPerCall) {
         this.threadPerCall = threadPerCall;
     }
@@ -121,7 +121,7 @@ final class CircuitBreakerBulkhead {
         trialInFlight = false;
     }
 
-    /// @param tried whether it is the one that [#pass] let through an open circuit
+    /// @param trial whether it is the one that [#admitAttempt] let through an open circuit
     synchronized void recordOutcome(CallPolicy policy, boolean success, boolean trial) {
         int window = policy.window();
         trialInFlight &= !trial;

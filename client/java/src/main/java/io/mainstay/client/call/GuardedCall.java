@@ -72,7 +72,7 @@ public final class GuardedCall implements AutoCloseable {
         return maxMs == UNBOUNDED ? 0 : Math.max(1, maxMs);
     }
 
-    /// For all that is still to come; [#FOR_EVER]: nothing bounds it.
+    /// For all that is still to come; [#UNBOUNDED]: nothing bounds it.
     private long remainingMs() {
         return Math.min(
                 served.leftMs(), policy.totalMs() == 0 ? UNBOUNDED : policy.totalMs() - elapsedMs());

@@ -42,10 +42,12 @@ public final class GuardedCalls {
         this(policies, null);
     }
 
-    /// Attempts run on threads of their own and are left when their time is over: the caller goes on with a [CallTimeoutException]. A thread that hangs keeps its place
-    /// among the calls to its service, so those never take more threads than the policy has places ([ServiceState#MOST_THREADS] where it says none).
+    /// Attempts run on threads of their own and are left when their time is over: the caller goes
+    /// on with a [CallTimeoutException]. A thread that hangs keeps its place among the calls to its
+    /// service, so those never take more threads than the policy has places
+    /// ([CircuitBreakerBulkhead#MAX_THREADS] where it says none).
     ///
-    /// @param threads should make as many as are needed, as a cached pool does
+    /// @param executor should make as many as are needed, as a cached pool does
     public GuardedCalls(Function<String, CallPolicy> policies, @Nullable Executor executor) {
         this.policies = policies;
         this.executor = executor;

@@ -14,7 +14,7 @@ final class PauseDetector {
     private long lastNanos;
     private long lastWallMs;
 
-    /// @param tolerableMs lateness that is no pause
+    /// @param toleranceMs lateness that is no pause
     PauseDetector(Loop loop, long toleranceMs) {
         this.loop = loop;
         this.toleranceMs = toleranceMs;

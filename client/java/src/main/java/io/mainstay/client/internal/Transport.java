@@ -28,8 +28,9 @@ public interface Transport extends AutoCloseable {
     interface Listener {
         void received(ServerFrame frame);
 
-        /// @param refused the node does not want this client as it is: trying again soon is of no use
-        /// @param why one sentence
+        /// @param rejected the node does not want this client as it is: trying again soon is of no
+        ///     use
+        /// @param reason one sentence
         void ended(boolean rejected, String reason);
     }
 }

@@ -136,7 +136,7 @@ final class CoordinationApiClient {
 
     /// Asks and waits for the answer. If the node has none, the next call goes to another one.
     ///
-    /// @param patience how long it may take
+    /// @param timeout how long it may take
     Response call(String method, String path, String body, Duration timeout)
             throws InterruptedException {
         int nodeIndex = currentNode.get();

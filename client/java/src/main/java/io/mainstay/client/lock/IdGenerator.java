@@ -11,10 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Makes ids that rise with time and that nobody else in the cluster ever gets: positive, of 63 bits. The node gives this generator stretches of ten seconds; within one it
-/// makes up to four million ids a second by itself, whatever the machine's clock does.
+/// Makes ids that rise with time and that nobody else in the cluster ever gets: positive, of 63
+/// bits. The node gives this generator stretches of ten seconds; within one it makes up to four
+/// million ids a second by itself, whatever the machine's clock does.
 ///
-/// Thread-safe. [#next] blocks only when a stretch is used up or long past and the node has to be asked.
+/// Thread-safe. [#nextSpan] blocks only when a stretch is used up or long past and the node has to
+/// be asked.
 ///
 /// ```
 /// 0 | milliseconds since 2026 (41 bits) | worker (10 bits) | number (12 bits)

@@ -127,7 +127,8 @@ public final class LockClient implements AutoCloseable {
         return response.number("value");
     }
 
-    /// Adds to a counter unless that would leave it below `least`: `take("seats", -2, 0)` takes two seats if there are two. A call that fails may have counted.
+    /// Adds to a counter unless that would leave it below `min`: `take("seats", -2, 0)` takes two
+    /// seats if there are two. A call that fails may have counted.
     ///
     /// @return the new value; empty if there is too little
     public OptionalLong take(String counter, int delta, int min) throws InterruptedException {

@@ -29,7 +29,7 @@ final class DiscrepancyReporter implements SmartInitializingSingleton, AutoClose
     private final Duration interval;
     private @Nullable ScheduledExecutorService scheduler;
 
-    /// @param every zero: never
+    /// @param interval zero: never
     DiscrepancyReporter(
             ObjectProvider<TransactionClient> client,
             ObjectProvider<DataSource> database,

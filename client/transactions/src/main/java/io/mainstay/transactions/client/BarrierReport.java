@@ -29,7 +29,7 @@ final class BarrierReport {
 
     private BarrierReport() {}
 
-    /// @param last how far back; less if there are too many rows
+    /// @param window how far back; less if there are too many rows
     /// @return the fields that the node is sent
     static Map<String, Object> read(DataSource database, String service, Duration window)
             throws SQLException {
@@ -67,7 +67,7 @@ final class BarrierReport {
         return fields;
     }
 
-    /// @param answer of the node
+    /// @param response of the node
     static List<Discrepancy> parseDiscrepancies(String response) {
         List<Discrepancy> all = new ArrayList<>();
         Matcher found = DISCREPANCY.matcher(response);

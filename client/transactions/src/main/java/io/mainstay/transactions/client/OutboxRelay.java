@@ -95,7 +95,8 @@ public final class OutboxRelay implements AutoCloseable {
         thread.setDaemon(true);
     }
 
-    /// @param pause between two looks, unless [#wake] tells of a message; also after a failure
+    /// @param pollInterval between two looks, unless [#wake] tells of a message; also after a
+    ///     failure
     public static OutboxRelay start(DataSource database, Broker broker, Duration pollInterval) {
         OutboxRelay relay = new OutboxRelay(database, broker, pollInterval);
         relay.thread.start();

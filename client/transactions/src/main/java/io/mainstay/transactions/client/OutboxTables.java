@@ -89,8 +89,9 @@ final class OutboxTables {
 
     /// Gives numbers to the next messages.
     ///
-    /// @param without ids of messages that are left as they are
-    /// @return the first of those that have one, in order; also from an earlier call, if they were not [#sent]
+    /// @param excludedIds ids of messages that are left as they are
+    /// @return the first of those that have one, in order; also from an earlier call, if they were
+    ///     not [#deleteSent]
     List<Row> nextBatch(int max, Set<Long> excludedIds) throws SQLException {
         try (Connection connection = database.getConnection()) {
             boolean autoCommit = connection.getAutoCommit();

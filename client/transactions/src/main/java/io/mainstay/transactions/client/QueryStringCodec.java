@@ -35,7 +35,7 @@ final class QueryStringCodec {
         return URLDecoder.decode(text, StandardCharsets.UTF_8);
     }
 
-    /// The reverse of [#fields], in order of the names.
+    /// The reverse of [#parse], in order of the names.
     static String format(Map<String, String> fields) {
         return new TreeMap<>(fields)
                 .entrySet().stream()

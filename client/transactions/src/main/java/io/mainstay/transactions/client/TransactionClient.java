@@ -97,11 +97,11 @@ public final class TransactionClient {
         return new Message(this, newGid(), check);
     }
 
-    /// Tells the node what this service has done, by the rows of its barriers; the node compares it with its log, and shows what does not agree until the next report. A Mainstay
-    /// node only.
+    /// Tells the node what this service has done, by the rows of its barriers; the node compares it
+    /// with its log, and shows what does not agree until the next report. A Mainstay node only.
     ///
     /// @param service as addresses of its branches begin: `lb://stock`
-    /// @param last how far back
+    /// @param window how far back
     /// @return where they do not agree
     public List<Discrepancy> report(DataSource database, String service, Duration window)
             throws TransactionException, SQLException {

@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The users of the cluster. Thread-safe; nothing here blocks, and a consumer is called once, on any thread.
+/// The users of the cluster. Thread-safe; nothing here blocks, and a consumer is called once, on
+/// any thread.
 ///
-/// Without users everything is open; a node lets that happen on loopback only. With users at least one is an [Role#ADMIN], messaging and all that
-/// concerns users ask for credentials, and the other ports do if they are closed: see [Ports].
+/// Without users everything is open; a node lets that happen on loopback only. With users at least
+/// one is an [Role#ADMIN], messaging and all that concerns users ask for credentials, and the other
+/// ports do if they are closed: see [PortAuthPolicy].
 public interface AccessControl {
 
     /// Whether there are users.
@@ -31,8 +33,8 @@ public interface AccessControl {
     /// `changed` runs after each change of users, tokens or ports, when readers see it, on the thread that makes all changes: it must be quick and not throw.
     void onChange(Runnable changed);
 
-    /// What is known of a password without hashing it: for event loops. Never [Verification.Granted] for a password that was changed
-    /// since.
+    /// What is known of a password without hashing it: for event loops. Never
+    /// [VerificationResult.Granted] for a password that was changed since.
     VerificationResult checkCachedPassword(String user, String password);
 
     /// Checks a password by its hash, which takes tens of milliseconds, on another thread.
@@ -47,8 +49,8 @@ public interface AccessControl {
     Optional<UserInfo> user(String name);
 
     /// Makes the user, or changes role and password of the one that is there; its tokens and its
-    /// namespaces stay. A new user is bound to no namespace, and who becomes an ADMIN is bound no more. A new user who is not a CLIENT closes the
-    /// whole node ([Ports#closedAll]).
+    /// namespaces stay. A new user is bound to no namespace, and who becomes an ADMIN is bound no
+    /// more. A new user who is not a CLIENT closes the whole node ([PortAuthPolicy#closeAll]).
     void putUser(String name, Role role, String password, Consumer<AccessOutcome> done);
 
     /// As above, and binds the user to these namespaces only; none: to all. An ADMIN cannot be bound.
@@ -83,11 +85,12 @@ public interface AccessControl {
     /// Binds the user to these namespaces only; none: to all. An ADMIN cannot be bound.
     void changeNamespaces(String name, List<String> namespaces, Consumer<AccessOutcome> done);
 
-    /// Makes the user, or changes the one that is there, as RabbitMQ's management does: tags instead of a role. The role is the one that the tags
-    /// amount to ([UserTags#role]), unless the user's present one amounts to the same tags: then it and the namespaces stay. Closes nothing but
-    /// messaging.
+    /// Makes the user, or changes the one that is there, as RabbitMQ's management does: tags
+    /// instead of a role. The role is the one that the tags amount to ([UserTags#role]), unless the
+    /// user's present one amounts to the same tags: then it and the namespaces stay. Closes nothing
+    /// but messaging.
     ///
-    /// @param name see [AccessLimits#isAnyName]
+    /// @param name see [AccessLimits#isValidRabbitName]
     void putTaggedUser(
             String name, List<String> tags, UserSecret secret, Consumer<AccessOutcome> done);
 

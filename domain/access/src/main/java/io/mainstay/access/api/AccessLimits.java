@@ -20,7 +20,7 @@ public final class AccessLimits {
 
     public static final int MAX_PASSWORD_LENGTH = 256;
 
-    /// What [#isName] takes, for messages.
+    /// What [#isValidName] takes, for messages.
     public static final String NAME_RULE =
             "1 to 64 letters, digits, '.', '_', '-' or '@', beginning with a letter or digit";
 
@@ -33,14 +33,15 @@ public final class AccessLimits {
     /// Words of [UserTags] that one user has.
     public static final int MAX_TAGS_PER_USER = 16;
 
-    /// What [#isAnyName] takes, for messages.
+    /// What [#isValidRabbitName] takes, for messages.
     public static final String RABBIT_NAME_RULE = "1 to 255 bytes of UTF-8 without control characters";
 
     private static final int MAX_RABBIT_NAME_BYTES = 255;
 
     private AccessLimits() {}
 
-    /// True for what a user of RabbitMQ may be called, and for everything that [#isName] takes.
+    /// True for what a user of RabbitMQ may be called, and for everything that [#isValidName]
+    /// takes.
     public static boolean isValidRabbitName(String name) {
         return !name.isEmpty()
                 && name.length() <= MAX_RABBIT_NAME_BYTES

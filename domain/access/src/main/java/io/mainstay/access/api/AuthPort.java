@@ -33,7 +33,7 @@ public enum AuthPort {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /// The port of a [#word], or `null` if there is none.
+    /// The port of a [#externalName], or `null` if there is none.
     public static @Nullable AuthPort of(String externalName) {
         for (AuthPort port : values()) {
             if (port.externalName().equals(externalName)) {

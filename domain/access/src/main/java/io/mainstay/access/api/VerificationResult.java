@@ -8,7 +8,7 @@ public sealed interface VerificationResult {
     /// Wrong or unknown: a client is never told which.
     record Denied() implements VerificationResult {}
 
-    /// A password must be hashed first: ask [Access#checkPassword].
+    /// A password must be hashed first: ask [AccessControl#checkPassword].
     record NotCached() implements VerificationResult {}
 
     /// Too many checks are under way; the client shall try again.

@@ -1,4 +1,4 @@
-/// Who may do what: users with one role each, and their tokens. Start with [Access].
+/// Who may do what: users with one role each, and their tokens. Start with [AccessControl].
 @NullMarked
 package io.mainstay.access.api;
 

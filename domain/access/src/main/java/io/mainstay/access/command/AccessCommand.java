@@ -25,7 +25,7 @@ public sealed interface AccessCommand {
 
     /// Of a user who is there; role and password stay.
     ///
-    /// @param namespaces as in [PutBoundUser]
+    /// @param namespaces as in [PutRestrictedUser]
     record PutNamespaces(String name, List<String> namespaces) implements AccessCommand {
         public PutNamespaces {
             namespaces = List.copyOf(namespaces);

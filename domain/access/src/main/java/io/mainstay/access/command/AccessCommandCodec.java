@@ -17,7 +17,8 @@ import io.mainstay.common.Check;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
-/// The bytes of commands, version 1: a kind, then the fields in the order of the record, see [Fields].
+/// The bytes of commands, version 1: a kind, then the fields in the order of the record, see
+/// [AccessFieldCodec].
 ///
 /// ```
 /// 1 PutUser      role (1 byte), name, password hash
@@ -30,10 +31,11 @@ import java.nio.ByteBuffer;
 /// 8 PutTaggedUser name, tags, password hash
 /// 9 UpgradeHash   name, old hash, new hash
 /// 10 PutMessagingUser name, tags, password hash
-/// 11 ClosePorts   ports (1 byte, see [Fields])
+/// 11 ClosePorts   ports (1 byte, see [AccessFieldCodec])
 /// 12 OpenPorts    ports
 /// ```
-/// A kind keeps its bytes for ever, so that every log that was written can be read; what needs other bytes gets a new kind.
+/// A kind keeps its bytes for ever, so that every log that was written can be read; what needs
+/// other bytes gets a new kind.
 public final class AccessCommandCodec {
 
     public static final int VERSION = 1;

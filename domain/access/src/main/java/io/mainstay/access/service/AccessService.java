@@ -42,7 +42,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// [Access] over the machine in `meta`.
+/// [AccessControl] over the machine in `meta`.
 public final class AccessService implements AccessControl {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessService.class);

@@ -20,7 +20,7 @@ final class PasswordHashExecutor {
         this.threads = threads;
     }
 
-    /// False if too many wait already; `work` is then not run.
+    /// False if too many wait already; `task` is then not run.
     boolean submit(Runnable task) {
         if (waiting.incrementAndGet() > MAX_WAITING) {
             waiting.decrementAndGet();

@@ -15,9 +15,11 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
 
-/// Argon2id with the memory and rounds that OWASP's password storage sheet names as its least: 19 MiB, 2 rounds, 1 lane.
+/// Argon2id with the memory and rounds that OWASP's password storage sheet names as its least: 19
+/// MiB, 2 rounds, 1 lane.
 ///
-/// Beside it the hashes that came with definitions, kept as `name of the algorithm, colon, hash`, and [#NONE]. Behind any of them there may be [ScramKeys].
+/// Beside it the hashes that came with definitions, kept as `name of the algorithm, colon, hash`,
+/// and [#NONE]. Behind any of them there may be [StoredScramSecrets].
 final class PasswordHasher {
 
     /// In the place of a hash: no password is right.
@@ -63,7 +65,8 @@ final class PasswordHasher {
         return storedHash.startsWith(ARGON_2_PREFIX);
     }
 
-    /// True if `whole`, which this class made in this version or an older one, is that of the password.
+    /// True if `stored`, which this class made in this version or an older one, is that of the
+    /// password.
     static boolean matches(String password, String stored) {
         String storedHash = StoredScramSecrets.strip(stored);
         if (isArgon2(storedHash)) {

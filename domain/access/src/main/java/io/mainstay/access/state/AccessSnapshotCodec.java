@@ -15,9 +15,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The bytes of a snapshot, version 5: revision, then for each user in order of names
-/// `1, role, name, password hash, created, changed, token count (1 byte), (label, digest)…, namespaces, tags`, then `0`, closed ports, ports that are kept
-/// open. Version 4 knows no [Port#ZOOKEEPER]: it is closed where all others were. Version 3 has no ports: with users all were closed. Version 2 has no tags, version 1 no namespaces either. They are read and no longer written.
+/// The bytes of a snapshot, version 5: revision, then for each user in order of names `1, role,
+/// name, password hash, created, changed, token count (1 byte), (label, digest)…, namespaces,
+/// tags`, then `0`, closed ports, ports that are kept open. Version 4 knows no
+/// [AuthPort#ZOOKEEPER]: it is closed where all others were. Version 3 has no ports: with users all
+/// were closed. Version 2 has no tags, version 1 no namespaces either. They are read and no longer
+/// written.
 final class AccessSnapshotCodec {
 
     static final int VERSION = 5;

@@ -10,9 +10,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/// A tree of znodes with its sessions, as ZooKeeper's clients know it. Thread-safe; no call blocks, but see [#changesInTurns].
+/// A tree of znodes with its sessions, as ZooKeeper's clients know it. Thread-safe; no call blocks,
+/// but see [#batchWritesPerIteration].
 ///
-/// Consumers are called once, on any thread: hand over to your own. When one is told of a change, [#tree] of this node shows it.
+/// Consumers are called once, on any thread: hand over to your own. When one is told of a change,
+/// [#tree] of this node shows it.
 public interface Coordination {
 
     /// The tree of this moment: what this node has applied, perhaps behind what others were told.
@@ -48,7 +50,7 @@ public interface Coordination {
     /// Makes all changes or none.
     ///
     /// @param session 0: an operator's, who makes no ephemeral znodes
-    /// @param who what the connection proved to be
+    /// @param identities what the connection proved to be
     /// @param changes at least one
     void write(
             long session,
@@ -68,7 +70,7 @@ public interface Coordination {
 
     /// Waits until this node shows everything that anybody was told before this call.
     ///
-    /// @param failed with the reason, if that cannot be known now
+    /// @param onFailure with the reason, if that cannot be known now
     void sync(Runnable onReady, Consumer<String> onFailure);
 
     /// Paths that end with a session, in order.
@@ -101,10 +103,12 @@ public interface Coordination {
 
     CoordinationLimits limits();
 
-    /// The calling thread works in turns, as event loops do: what it asks to change is written with the end of a turn, by itself if no other node waits for this one, and then
-    /// it may wait for the disk some hundred microseconds. That costs much less than to wake others for each change.
+    /// The calling thread works in turns, as event loops do: what it asks to change is written with
+    /// the end of a turn, by itself if no other node waits for this one, and then it may wait for
+    /// the disk some hundred microseconds. That costs much less than to wake others for each
+    /// change.
     ///
-    /// @param endOfTurn runs a task on the calling thread, after its present turn
+    /// @param endOfIteration runs a task on the calling thread, after its present turn
     void batchWritesPerIteration(Executor endOfIteration);
 
     /// Locks whose holders are sessions of this tree.

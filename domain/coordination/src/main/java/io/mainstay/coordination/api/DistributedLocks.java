@@ -38,7 +38,8 @@ public interface DistributedLocks {
     /// Adds to a counter and tells its new value; `null` if it cannot be done now. A counter that nobody used is 0, and one that is 0 again takes no room.
     void addToCounter(String counter, long delta, Consumer<@Nullable Long> done);
 
-    /// As [#add], unless that would leave the counter below `least`: who sells what there is takes it so, and never more.
+    /// As [#addToCounter], unless that would leave the counter below `min`: who sells what there is
+    /// takes it so, and never more.
     ///
     /// @param done gets the new value; empty: there is too little; `null`: it cannot be done now
     void addToCounterWithFloor(String counter, long delta, long min, Consumer<@Nullable OptionalLong> done);

@@ -10,6 +10,6 @@ public interface EnsembleMembers {
     SortedMap<Integer, EnsembleMember> all();
 
     /// @param address `host:port` at which the other nodes reach it
-    /// @param clients URL at which it serves clients, by the name of the port
+    /// @param clientUrls URL at which it serves clients, by the name of the port
     record EnsembleMember(String address, SortedMap<String, String> clientUrls) {}
 }

@@ -13,11 +13,12 @@ public interface IdAllocator {
 
     /// A stretch to make ids of without asking again.
     ///
-    /// @param forMs milliseconds that it lasts, 1 and up; it may be shorter right after a restore
+    /// @param lengthMs milliseconds that it lasts, 1 and up; it may be shorter right after a
+    ///     restore
     /// @param done `null`: not now
     void reserveSpan(int lengthMs, Consumer<@Nullable IdSpan> done);
 
-    /// @param count 1 to [#MOST]
+    /// @param count 1 to [#MAX_IDS_PER_CALL]
     /// @param done rising ones; `null`: not now
     void next(int count, Consumer<@Nullable List<Long>> done);
 }

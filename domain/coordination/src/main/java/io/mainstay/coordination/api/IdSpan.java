@@ -19,7 +19,8 @@ public record IdSpan(int worker, long fromMs, long untilMs) {
     /// In one millisecond.
     public static final int SEQUENCES_PER_MS = 1 << 12;
 
-    /// @param at which of the ids of this worker: the millisecond times [#NUMBERS], and the number
+    /// @param index which of the ids of this worker: the millisecond times [#SEQUENCES_PER_MS], and
+    ///     the number
     public long id(long index) {
         return index / SEQUENCES_PER_MS * WORKERS * SEQUENCES_PER_MS + (long) worker * SEQUENCES_PER_MS + index % SEQUENCES_PER_MS;
     }

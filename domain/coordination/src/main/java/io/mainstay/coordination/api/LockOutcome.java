@@ -3,7 +3,7 @@ package io.mainstay.coordination.api;
 /// What became of a wish for a lock.
 public sealed interface LockOutcome {
 
-    /// @param token see [LockView.Holding#token]
+    /// @param token see [LockView.Holder#token]
     record Granted(long token) implements LockOutcome {}
 
     /// Others have it.

@@ -2,17 +2,17 @@ package io.mainstay.coordination.api;
 
 /// A wish for permits of a lock. What kind of lock it is follows from the numbers:
 ///
-/// | | `permits` | `of` |
+/// | | `permits` | `totalPermits` |
 /// |---|---|---|
 /// | lock, writer, leader | [#ALL] | [#ALL] |
 /// | reader, member of a group | 1 | [#ALL] |
 /// | semaphore | 1 and up | how many there are |
-/// | one who meets others | [#TOGETHER] | how many have to come |
+/// | one who meets others | [#BARRIER] | how many have to come |
 ///
 /// @param session whose end gives the permits back
 /// @param name of the lock
 /// @param holder tells wishes of one session apart; the same wish once more gets the same answer
-/// @param of permits that the lock has; all who want it at one time must agree
+/// @param totalPermits permits that the lock has; all who want it at one time must agree
 /// @param data for others to see, for example where the leader listens
 public record LockRequest(
         long session, String name, String holder, int permits, int totalPermits, String data) {

@@ -6,10 +6,10 @@ import java.util.List;
 
 /// A lock at one moment. There is one as long as somebody holds it or waits for it.
 ///
-/// @param of permits that it has
+/// @param totalPermits permits that it has
 /// @param held by whom, in the order in which they came to it
 /// @param waiting in the order in which they will
-/// @param changed token of its last change
+/// @param lastChangeToken token of its last change
 public record LockView(
         String name, int totalPermits, List<Holder> held, List<Holder> waiting, long lastChangeToken) {
 

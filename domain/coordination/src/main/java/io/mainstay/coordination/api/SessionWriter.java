@@ -9,10 +9,12 @@ import java.util.function.Consumer;
 /// [unavailable][CoordinationError#UNAVAILABLE] or [unknown][CoordinationError#UNKNOWN]: the client needs a new connection then.
 public interface SessionWriter {
 
-    /// Whether a change is welcome now; while all clients together have tens of megabytes under way it is not, and may be refused.
+    /// Whether a change is welcome now; while all clients together have tens of megabytes under way
+    /// it is not, and may be refused.
     ///
     /// @param bytes the size of the request
-    /// @param later runs once when it is again, if this says no; on any thread, and must not block. The same object counts once
+    /// @param onCapacity runs once when it is again, if this says no; on any thread, and must not
+    ///     block. The same object counts once
     boolean hasCapacity(int bytes, Runnable onCapacity);
 
     /// See [Coordination#write].

@@ -23,7 +23,7 @@ public interface SharedCaches {
 
     sealed interface LookupResult {
 
-        /// @param text `null`: somebody found out that there is none
+        /// @param value `null`: somebody found out that there is none
         record Hit(@Nullable String value) implements LookupResult {}
 
         /// Nobody has it. The caller makes it, and tells it by [#put] or [#release].
@@ -34,7 +34,7 @@ public interface SharedCaches {
         /// Somebody else makes it, and has taken longer than the caller would wait.
         record Busy() implements LookupResult {}
 
-        /// @param why a sentence
+        /// @param reason a sentence
         record Unavailable(String reason) implements LookupResult {}
     }
 
@@ -46,7 +46,7 @@ public interface SharedCaches {
 
     /// Keeps a text.
     ///
-    /// @param token of [Found.Missing]; 0: of nobody, who says what it is from now on
+    /// @param token of [LookupResult.Miss]; 0: of nobody, who says what it is from now on
     /// @param done whether it is kept: not if it was removed since, or took too long
     void put(
             String cache,

@@ -4,7 +4,7 @@ package io.mainstay.coordination.api;
 @FunctionalInterface
 public interface TreeQuorums {
 
-    /// Returns the state of the tree with that number, see [Trees].
+    /// Returns the state of the tree with that number, see [CoordinationTrees].
     Quorum of(int tree);
 
     /// The last two counts are known on the leader only.

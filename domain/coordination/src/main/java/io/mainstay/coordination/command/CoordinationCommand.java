@@ -25,7 +25,7 @@ public sealed interface CoordinationCommand {
     /// Changes of one client: all of them, or none.
     ///
     /// @param session 0: an operator, who has none
-    /// @param who what the connection proved to be
+    /// @param identities what the connection proved to be
     record Write(long session, int generation, List<AclIdentity> identities, List<ZnodeChange> changes)
             implements CoordinationCommand {}
 
@@ -35,7 +35,7 @@ public sealed interface CoordinationCommand {
     /// Numbers of changes go on above `zxid`: after a restore no client may see one again.
     record RaiseZxid(long zxid) implements CoordinationCommand {}
 
-    /// @param waits whether it may stand in line
+    /// @param mayWait whether it may stand in line
     record Acquire(LockRequest request, boolean mayWait) implements CoordinationCommand {}
 
     /// Gives permits of a lock back, or waits no longer.
@@ -44,7 +44,7 @@ public sealed interface CoordinationCommand {
     /// Waits no longer for a lock. Nothing happens if it was given meanwhile: the same wish may stand in line through another node, whose client knows that it has the lock.
     record CancelWait(long session, String name, String holder) implements CoordinationCommand {}
 
-    /// Adds to a counter, unless that would leave it below `least`.
+    /// Adds to a counter, unless that would leave it below `min`.
     record AddToCounter(String name, long delta, long min) implements CoordinationCommand {
 
         /// A counter that may have any value.
@@ -56,7 +56,7 @@ public sealed interface CoordinationCommand {
     /// Adds keys to a filter.
     ///
     /// @param expected for how many the filter is made if it is not there
-    /// @param hashes of the keys, see [io.mainstay.coordination.api.Filters]
+    /// @param hashes of the keys, see [io.mainstay.coordination.api.BloomFilters]
     record AddToFilter(String filter, int expected, long[] hashes) implements CoordinationCommand {}
 
     /// Puts znodes of another ZooKeeper into the tree with their stats: all of them, or none.

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 
 /// What a key's znode holds: `kind · until · text`.
 ///
-/// @param untilMs Unix time: so long it means something
+/// @param expiresAtMs Unix time: so long it means something
 record CacheEntry(Kind kind, long expiresAtMs, @Nullable String value) {
 
     enum Kind implements NumberedEnum {

@@ -26,7 +26,7 @@ final class ConditionWaiters<V> {
         this.values = values;
     }
 
-    /// @param endNanos on the monotonic clock
+    /// @param deadlineNanos on the monotonic clock
     void add(String name, Predicate<V> condition, long deadlineNanos, Consumer<V> done) {
         synchronized (this) {
             byName.computeIfAbsent(name, none -> new ArrayList<>())

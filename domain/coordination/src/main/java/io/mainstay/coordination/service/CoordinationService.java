@@ -96,7 +96,7 @@ public final class CoordinationService implements Coordination {
 
     /// @param watches the listener of `machine`
     /// @param group where `machine` lives
-    /// @param questions to other nodes
+    /// @param rpc to other nodes
     /// @param tree its number
     public CoordinationService(
             Platform platform,

@@ -39,8 +39,8 @@ final class DistributedLockService implements DistributedLocks {
     /// Puts commands into the log.
     interface CommandSubmitter {
 
-        /// @param freeing whether it leaves less than there was
-        /// @param done gets the machine's reply, or [Unanswered]
+        /// @param freesSpace whether it leaves less than there was
+        /// @param done gets the machine's reply, or [ProposalFailure]
         void submit(CoordinationCommand command, boolean freesSpace, Consumer<Object> done);
     }
 

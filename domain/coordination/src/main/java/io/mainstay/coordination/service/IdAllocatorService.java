@@ -22,8 +22,8 @@ final class IdAllocatorService implements IdAllocator {
     /// The counter that holds the first millisecond that is safe to use after a restore.
     private static final String FLOOR = COUNTER_PREFIX + "floor";
 
-    /// How far ahead of the clock ids may be reserved: [#AHEAD_MS] and a span of one minute, with a
-    /// wide margin for clock skew and for bursts that exhaust all workers.
+    /// How far ahead of the clock ids may be reserved: [#MAX_AHEAD_MS] and a span of one minute,
+    /// with a wide margin for clock skew and for bursts that exhaust all workers.
     private static final long RESERVED_AHEAD_MS = 10 * 60_000;
 
     /// For [#next]: one that nobody uses up is lost.

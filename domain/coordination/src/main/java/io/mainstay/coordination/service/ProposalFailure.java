@@ -5,7 +5,7 @@ import io.mainstay.kernel.group.ProposalOutcome;
 
 /// Takes the place of a machine's reply where there is none.
 ///
-/// @param happened whether it may have
+/// @param mayHaveApplied whether it may have
 record ProposalFailure(boolean mayHaveApplied, String message) {
 
     static final CommandBatcher.FailureReplyFactory<Object> FACTORY =

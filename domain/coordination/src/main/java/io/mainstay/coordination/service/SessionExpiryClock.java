@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/// Says which sessions have been silent for too long. Pure: times are handed in, as monotonic nanoseconds.
+/// Says which sessions have been silent for too long. Pure: times are handed in, as monotonic
+/// nanoseconds.
 ///
-/// Nothing of it is in the log: whoever leads anew gives every session its whole time again, and a leader that did not run for a while adds that time to all.
-/// [#heard] may be called by any thread, the rest by the one that ticks.
+/// Nothing of it is in the log: whoever leads anew gives every session its whole time again, and a
+/// leader that did not run for a while adds that time to all. [#lastHeartbeats] may be called by
+/// any thread, the rest by the one that ticks.
 final class SessionExpiryClock {
 
     /// Ticks further apart than this are a pause of this process, in which nobody could be heard.

@@ -6,9 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the node that leads says to the sessions that another one has heard: it ends silent sessions, so it must know of them.
+/// What the node that leads says to the sessions that another one has heard: it ends silent
+/// sessions, so it must know of them.
 ///
-/// @param sure whether it leads
+/// @param fromLeader whether it leads
 /// @param ended those that are over, or as good as that
 record SessionHeartbeatResponse(boolean fromLeader, List<Long> ended) {
 

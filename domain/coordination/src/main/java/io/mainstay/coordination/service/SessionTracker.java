@@ -18,12 +18,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
-/// Ends sessions of which nobody has heard for their time, while this node leads their raft group. Otherwise it tells the node that leads who was heard here.
+/// Ends sessions of which nobody has heard for their time, while this node leads their raft group.
+/// Otherwise it tells the node that leads who was heard here.
 ///
-/// A [#beat] is a promise: once it is answered, the session lives for its whole time from the call on, whoever leads meanwhile. So a client that counts its time from
-/// there knows that its session may be over no later than anybody else does. It holds because
-/// - the leader notes the beat first and then asks a majority whether it still leads: who leads after that gives every session its whole time anew;
-/// - what the leader decides about silent sessions it decides before it looks whether the beat came too late, or it sees the beat.
+/// A [#heartbeat] is a promise: once it is answered, the session lives for its whole time from the
+/// call on, whoever leads meanwhile. So a client that counts its time from there knows that its
+/// session may be over no later than anybody else does. It holds because
+/// - the leader notes the beat first and then asks a majority whether it still leads: who leads
+///   after that gives every session its whole time anew;
+/// - what the leader decides about silent sessions it decides before it looks whether the beat came
+///   too late, or it sees the beat.
 final class SessionTracker {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionTracker.class);
@@ -104,7 +108,7 @@ final class SessionTracker {
         }
     }
 
-    /// See [io.mainstay.coordination.api.Coordination#beat].
+    /// See [io.mainstay.coordination.api.Coordination#heartbeat].
     void heartbeat(long session, Consumer<Boolean> done) {
         touch(session);
         if (isLeader() && group.status().voters().size() == 1) {
@@ -159,7 +163,8 @@ final class SessionTracker {
         return expired;
     }
 
-    /// Runs `sure` if this node still leads in `term` after this call, with everything applied that was committed before; else `unsure`.
+    /// Runs `onConfirmed` if this node still leads in `term` after this call, with everything
+    /// applied that was committed before; else `onUnconfirmed`.
     private void confirmLeadership(int term, Runnable onConfirmed, Runnable onUnconfirmed) {
         group.awaitReadable(() -> (leadingTerm == term ? onConfirmed : onUnconfirmed).run(), reason -> onUnconfirmed.run());
     }

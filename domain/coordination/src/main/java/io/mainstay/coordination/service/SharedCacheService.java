@@ -58,8 +58,8 @@ final class SharedCacheService implements SharedCaches {
         this.random = random;
     }
 
-    /// @param untilNanos it waits no longer
-    /// @param tries left, if others are quicker each time
+    /// @param deadlineNanos it waits no longer
+    /// @param retriesLeft left, if others are quicker each time
     private record Lookup(LookupRequest request, long deadlineNanos, int retriesLeft, Consumer<LookupResult> done) {
 
         Lookup retry() {

@@ -19,7 +19,7 @@ final class TreeRuntime {
     /// `null` before [#start].
     volatile @Nullable CoordinationService service;
 
-    /// @param number as of [io.mainstay.coordination.api.Trees]
+    /// @param number as of [io.mainstay.coordination.api.CoordinationTrees]
     TreeRuntime(int number) {
         this.number = number;
     }

@@ -14,7 +14,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Bits of the [Filters]. Owned by the machine's apply thread, but for [#mayHave]: a bit that is seen before its command is answered does no harm.
+/// Bits of the [BloomFilters]. Owned by the machine's apply thread, but for [#mightContain]: a bit
+/// that is seen before its command is answered does no harm.
 final class BloomFilterTable {
 
     private static final int MAX_FILTERS = 1_000;
@@ -30,7 +31,7 @@ final class BloomFilterTable {
     private final ConcurrentSkipListMap<String, Filter> filters = new ConcurrentSkipListMap<>();
     private long bytes;
 
-    /// @param added how often something was
+    /// @param addCount how often something was
     private record Filter(AtomicLongArray words, AtomicLong addCount) {
 
         static Filter of(int words) {

@@ -108,7 +108,9 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return CoordinationCommandCodec.isWrite(command);
     }
 
-    /// Replies are [SessionOutcome]s, [WriteOutcome]s, [ImportOutcome]s, [LockOutcome]s, the value of a counter as a [Long], [Refused] or [#NO_VALUE], and how often something was added to a filter, likewise.
+    /// Replies are [SessionOutcome]s, [WriteOutcome]s, [ImportOutcome]s, [LockOutcome]s, the value
+    /// of a counter as a [Long], [BelowFloor] or [#NO_VALUE], and how often something was added to
+    /// a filter, likewise.
     @Override
     public Applied<Object> apply(long offset, long timeMs, CoordinationCommand command) {
         return Applied.of(
@@ -326,7 +328,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return locks.cancelWait(cancel.session(), cancel.name(), cancel.holder(), tree.zxid());
     }
 
-    /// A counter that would have fallen too low is told as it is, in [Refused].
+    /// A counter that would have fallen too low is told as it is, in [BelowFloor].
     private Object addToCounter(AddToCounter count) {
         long before = locks.counter(count.name());
         Long value = locks.addToCounter(count.name(), count.delta(), count.min());
@@ -357,12 +359,13 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return publishedHasExpirable;
     }
 
-    /// Containers and znodes with a time to live that a [Sweep] would delete now. Apply thread only.
+    /// Containers and znodes with a time to live that a [Sweep] would delete now. Apply thread
+    /// only.
     ///
     /// @param nowMs the group's time
-    /// @param containersToo whether containers are looked at
+    /// @param includeContainers whether containers are looked at
     /// @param after only paths that sort after this one
-    /// @param most paths; fewer if they are long, so that they fit into one command
+    /// @param maxPaths paths; fewer if they are long, so that they fit into one command
     public List<String> findExpired(long nowMs, boolean includeContainers, String after, int maxPaths) {
         List<String> paths = new ArrayList<>();
         int chars = 0;

@@ -46,7 +46,7 @@ final class DistributedLockTable {
         return counters.getOrDefault(name, 0L);
     }
 
-    /// @param waits whether it may stand in line
+    /// @param mayWait whether it may stand in line
     /// @param token of the grant
     LockOutcome acquire(LockRequest request, boolean mayWait, long token) {
         if (!request.isValid()) {
@@ -216,7 +216,7 @@ final class DistributedLockTable {
 
     /// The new value; `null`: there are too many counters, or its name is none.
     ///
-    /// @param least a value below is not taken, and the one that is there is the answer
+    /// @param min a value below is not taken, and the one that is there is the answer
     @Nullable Long addToCounter(String name, long delta, long min) {
         long newValue = counter(name) + delta;
         if (newValue < min) {

@@ -102,7 +102,8 @@ final class TreeSnapshot {
         }
     }
 
-    /// @param each gets every znode with its path, still without children, when the sessions have been read
+    /// @param onZnode gets every znode with its path, still without children, when the sessions
+    ///     have been read
     static ZnodeTree read(
             int version,
             ByteBuffer section,

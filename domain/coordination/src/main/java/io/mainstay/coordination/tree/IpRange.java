@@ -93,7 +93,7 @@ final class IpRange {
         return true;
     }
 
-    /// A number of 1 to `most` digits, or -1.
+    /// A number of 1 to `maxDigits` digits, or -1.
     private static int parseNumber(String digits, int radix, int maxDigits) {
         if (digits.isEmpty() || digits.length() > maxDigits) {
             return -1;

@@ -13,9 +13,9 @@ public record ZnodeAcl(List<Acl> entries) {
         entries = List.copyOf(entries);
     }
 
-    /// Whether one of `who` may do all of what `permission` names.
+    /// Whether one of `identities` may do all of what `permission` names.
     ///
-    /// @param who what a connection proved to be
+    /// @param identities what a connection proved to be
     /// @param permission one of [Acl]'s
     public boolean allows(int permission, List<AclIdentity> identities) {
         if (this == OPEN || entries.isEmpty() || identities.contains(AclIdentity.SUPER)) {

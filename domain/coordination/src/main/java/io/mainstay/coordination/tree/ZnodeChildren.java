@@ -6,8 +6,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The children of a znode in the order of their names: an immutable B-tree. A change copies one array of at most [#MOST] references for each level; the rest is
-/// shared. A short list is one array.
+/// The children of a znode in the order of their names: an immutable B-tree. A change copies one
+/// array of at most [#MAX_WIDTH] references for each level; the rest is shared. A short list is one
+/// array.
 public abstract sealed class ZnodeChildren {
 
     /// References in one array.
@@ -56,7 +57,7 @@ public abstract sealed class ZnodeChildren {
     /// In the order of names.
     public abstract void forEach(Consumer<? super Znode> action);
 
-    /// Hands over at most `most` children whose names come after `name`, in order; returns how many.
+    /// Hands over at most `max` children whose names come after `name`, in order; returns how many.
     public abstract int forEachAfter(String name, int max, Consumer<? super Znode> action);
 
     /// With `child` in the place of one of the same name, if there is one.
@@ -235,7 +236,7 @@ public abstract sealed class ZnodeChildren {
     private static final class Branch extends ZnodeChildren {
         private final ZnodeChildren[] parts;
 
-        /// What [#first] says of each part, or said when it came.
+        /// What [#firstKey] says of each part, or said when it came.
         private final String[] firstKeys;
 
         private final int size;

@@ -35,7 +35,7 @@ public final class WatchManager implements TreeListener {
     /// Of a change that a client has heard of, perhaps before it was shown.
     private final AtomicLong notifiedZxid = new AtomicLong();
 
-    /// The tree of this moment. It has every change that a client [has heard of][#heardOf].
+    /// The tree of this moment. It has every change that a client [has heard of][#notifiedZxid].
     public ZnodeTree tree() {
         long minZxid = notifiedZxid.get();
         ZnodeTree current = tree;
@@ -120,7 +120,7 @@ public final class WatchManager implements TreeListener {
 
     /// Who watches the data of the path, and recursive watches above it; each of them once.
     ///
-    /// @param more kinds that are told as well, and are over then
+    /// @param extraKinds kinds that are told as well, and are over then
     private void fireDataWatches(WatchEvent event, int extraKinds) {
         int oneShotKinds = WatchKind.DATA.bit | extraKinds;
         int matchingKinds = oneShotKinds | WatchKind.PERSISTENT.bit | WatchKind.RECURSIVE.bit;
@@ -144,7 +144,7 @@ public final class WatchManager implements TreeListener {
 
     /// Reads a znode and watches its data if it is there.
     ///
-    /// @param may whether the reader may see the znode: otherwise nothing is watched
+    /// @param canRead whether the reader may see the znode: otherwise nothing is watched
     /// @return the tree that the watch begins at
     public ZnodeTree readData(String path, ZnodeWatcher watcher, Predicate<Znode> canRead) {
         return read(path, watcher, WatchKind.DATA, false, canRead);
@@ -185,7 +185,7 @@ public final class WatchManager implements TreeListener {
 
     /// What a client that comes back wants to be told of, in its own words.
     ///
-    /// @param seen the last zxid that the client knows
+    /// @param lastSeenZxid the last zxid that the client knows
     /// @param data znodes that were there
     /// @param exists znodes that were absent
     public record ResumedWatches(

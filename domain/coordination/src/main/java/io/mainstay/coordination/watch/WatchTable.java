@@ -108,10 +108,10 @@ final class WatchTable {
         }
     }
 
-    /// Hands over who watches `path` in one of the `wanted` kinds.
+    /// Hands over who watches `path` in one of the `matchingKinds` kinds.
     ///
-    /// @param over kinds that end with this
-    /// @param tell does not change this table
+    /// @param oneShotKinds kinds that end with this
+    /// @param notifier does not change this table
     void fire(String path, int matchingKinds, int oneShotKinds, Consumer<ZnodeWatcher> notifier) {
         Map<ZnodeWatcher, Watch> watches = watchesAt(path);
         int removedCount = 0;

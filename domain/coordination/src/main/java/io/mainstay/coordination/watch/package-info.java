@@ -1,4 +1,5 @@
-/// Who wants to be told of which change. Soft state of one node: watches end with their connection. Start with [Watches].
+/// Who wants to be told of which change. Soft state of one node: watches end with their connection.
+/// Start with [WatchManager].
 @NullMarked
 package io.mainstay.coordination.watch;
 

@@ -90,7 +90,7 @@ final class SimulatedTree {
         return nodes.values().stream().filter(node -> node.host.isAlive()).toList();
     }
 
-    /// A client was promised that its session lives for its whole time after `asked`.
+    /// A client was promised that its session lives for its whole time after `requestedAt`.
     void checkConfirmation(long session, long requestedAt) {
         Long end = sessionEndTimes.get(session);
         require(

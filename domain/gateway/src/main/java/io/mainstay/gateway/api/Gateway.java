@@ -15,8 +15,8 @@ public interface Gateway {
 
     /// Who changes the routes.
     ///
-    /// @param by name of a user; empty: nobody was asked for one
-    /// @param what is done, a few words
+    /// @param author name of a user; empty: nobody was asked for one
+    /// @param description is done, a few words
     /// @param digest of the file that it comes from; empty: of none
     record ChangeInfo(String author, String description, String digest) {}
 
@@ -28,7 +28,8 @@ public interface Gateway {
 
     /// Takes the place of everything.
     ///
-    /// @param expected revision that the plan was made for, refused if it is no longer the present one; -1: whatever there is
+    /// @param expectedRevision revision that the plan was made for, refused if it is no longer the
+    ///     present one; -1: whatever there is
     CompletableFuture<GatewayOutcome> replace(RoutePlan plan, long expectedRevision, ChangeInfo change);
 
     /// Adds a route or takes the place of the one with its id.

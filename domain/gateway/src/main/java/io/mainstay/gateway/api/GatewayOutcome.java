@@ -15,7 +15,7 @@ public sealed interface GatewayOutcome {
     /// Nothing was changed.
     ///
     /// @param reason for programs
-    /// @param sentences one for each thing that is wrong
+    /// @param messages one for each thing that is wrong
     record Rejected(Reason reason, List<String> messages) implements GatewayOutcome {
 
         public static Rejected of(Reason reason, String message) {

@@ -6,9 +6,10 @@ import io.mainstay.gateway.plan.RoutePlan;
 ///
 /// @param revision raft offset of the change that made it
 /// @param atMs the leader's Unix time
-/// @param by who changed it; empty: somebody whom the node did not ask for a name
-/// @param what was done, a few words: `import of gateway.yaml`
-/// @param digest of the file that it came from, so that a file is not read in twice; empty: it came from none
+/// @param author who changed it; empty: somebody whom the node did not ask for a name
+/// @param description was done, a few words: `import of gateway.yaml`
+/// @param digest of the file that it came from, so that a file is not read in twice; empty: it came
+///     from none
 public record PlanVersion(
         long revision, long atMs, String author, String description, String digest, RoutePlan plan) {
 

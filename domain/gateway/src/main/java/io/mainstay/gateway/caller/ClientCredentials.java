@@ -5,7 +5,7 @@ import java.util.Map;
 
 /// A client that the routes name.
 ///
-/// @param key digest of its API key; `password` likewise; empty: it has none
+/// @param apiKeyDigest digest of its API key; `passwordDigest` likewise; empty: it has none
 /// @param secret that it signs with; empty: it has none
 /// @param certificate a name that its certificate bears; empty: it has none
 public record ClientCredentials(

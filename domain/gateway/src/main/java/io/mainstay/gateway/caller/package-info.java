@@ -1,4 +1,5 @@
-/// Who sends a request, and how that is proven without a token: clients that the routes name, with keys, passwords and secrets. Start with [Clients].
+/// Who sends a request, and how that is proven without a token: clients that the routes name, with
+/// keys, passwords and secrets. Start with [ClientCredentialStore].
 @NullMarked
 package io.mainstay.gateway.caller;
 

@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/// The arguments of one clause by their names, whether they were given by name or by place. Names are compared as Spring does: `first-backoff` is `firstBackoff`.
-/// What nobody asks for is refused in the end by [#noOthers].
+/// The arguments of one clause by their names, whether they were given by name or by place. Names
+/// are compared as Spring does: `first-backoff` is `firstBackoff`. What nobody asks for is refused
+/// in the end by [#rejectUnknown].
 public final class ClauseArguments {
 
     private final String clause;
@@ -28,7 +29,7 @@ public final class ClauseArguments {
         this.arguments = arguments;
     }
 
-    /// @param order names of those that are given by place
+    /// @param positionalNames names of those that are given by place
     /// @throws BadClauseException if there are more of them than names
     public static ClauseArguments of(Clause clause, String... positionalNames) throws BadClauseException {
         SequencedMap<String, String> arguments = new LinkedHashMap<>();

@@ -13,7 +13,7 @@ public final class QuantityParser {
 
     private QuantityParser() {}
 
-    /// @param what its name, for the sentence of a refusal
+    /// @param label its name, for the sentence of a refusal
     public static long durationMs(String label, String text) throws BadClauseException {
         Matcher parts = PARTS.matcher(text.strip());
         try {

@@ -1,4 +1,5 @@
-/// What stands behind the name of a predicate or filter, taken argument by argument. Start with [Arguments].
+/// What stands behind the name of a predicate or filter, taken argument by argument. Start with
+/// [ClauseArguments].
 @NullMarked
 package io.mainstay.gateway.clause;
 

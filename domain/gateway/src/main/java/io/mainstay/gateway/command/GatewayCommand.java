@@ -6,12 +6,12 @@ import io.mainstay.gateway.plan.RoutePlan;
 /// A change of the routes. What it brings was tried out before: it can be used.
 public sealed interface GatewayCommand {
 
-    /// Who changes, and what they said to it. See [io.mainstay.gateway.api.Version].
+    /// Who changes, and what they said to it. See [io.mainstay.gateway.api.PlanVersion].
     record AuditInfo(String author, String description, String digest) {}
 
     /// Takes the place of all there is.
     ///
-    /// @param expected revision that it was made for; -1: whatever there is
+    /// @param expectedRevision revision that it was made for; -1: whatever there is
     record Replace(AuditInfo audit, long expectedRevision, RoutePlan plan) implements GatewayCommand {}
 
     /// Adds a route, or takes the place of the one with that id, at its place.

@@ -18,7 +18,7 @@ final class FileDiagnostics {
     private final Map<Object, Integer> lines = new IdentityHashMap<>();
     private long values;
 
-    /// Ends the binding of a file whose routes and clauses exceed [FileLimits#MAX_VALUES].
+    /// Ends the binding of a file whose routes and clauses exceed [RouteFileLimits#MAX_VALUES].
     static final class TooLargeException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

@@ -10,8 +10,9 @@ final class FileTextDecoder {
 
     private FileTextDecoder() {}
 
-    /// @param latin whether bytes that are no UTF-8 are ISO 8859-1, as in properties of old
-    /// @throws FileProblemException names the line with other bytes
+    /// @param latin1Fallback whether bytes that are no UTF-8 are ISO 8859-1, as in properties of
+    ///     old
+    /// @throws RouteFileException names the line with other bytes
     static String decode(byte[] bytes, boolean latin1Fallback) throws RouteFileException {
         String text;
         if (startsWith(bytes, 0xEF, 0xBB, 0xBF)) {

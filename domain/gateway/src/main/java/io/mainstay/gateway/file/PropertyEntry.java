@@ -4,7 +4,7 @@ package io.mainstay.gateway.file;
 ///
 /// @param key flat, as Spring has it: `spring.cloud.gateway.routes[0].uri`
 /// @param value as Spring loads it: YAML's `on` is `true`
-/// @param written the value before that conversion
+/// @param rawValue the value before that conversion
 /// @param line of the value, from 1
 record PropertyEntry(String key, String value, String rawValue, int line) {
 

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 /// implements.
 ///
 /// A key is implemented, or is known to affect neither routing nor access, or rejects the file. An
-/// unknown key rejects it, too. Patterns match [uniform][Property#uniform] names without indexes.
+/// unknown key rejects it, too. Patterns match [uniform][PropertyNode#uniform] names without
+/// indexes.
 final class SpringSettingsBinder {
 
     static final String LOCATOR = "discovery.locator.enabled";

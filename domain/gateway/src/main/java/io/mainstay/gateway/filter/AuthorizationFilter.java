@@ -13,10 +13,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// `RequireRole` (one of them), `RequireScope` (all of them), `RequireClaim=name, regexp`: which of the known callers may use a route. Stands behind what proves who they
-/// are.
+/// `RequireRole` (one of them), `RequireScope` (all of them), `RequireClaim=name, regexp`: which of
+/// the known callers may use a route. Stands behind what proves who they are.
 ///
-/// @param lacks what one who may not does not have, for people
+/// @param requirement what one who may not does not have, for people
 record AuthorizationFilter(Predicate<Caller> isAllowed, String requirement) implements RouteFilter {
 
     static AuthorizationFilter of(Clause clause) throws BadClauseException {

@@ -19,10 +19,11 @@ public final class BulkheadRegistry {
 
     /// Asks for a place.
     ///
-    /// @param most inside at once
-    /// @param queue how many may wait
+    /// @param maxConcurrent inside at once
+    /// @param maxWaiting how many may wait
     /// @param waitMs at most
-    /// @return whether there was one; who got one gives it back by [#leave]. Completing it with `false` ends the wait
+    /// @return whether there was one; who got one gives it back by [#release]. Completing it with
+    ///     `false` ends the wait
     CompletableFuture<Boolean> acquire(String name, int maxConcurrent, int maxWaiting, long waitMs) {
         Bulkhead bulkhead = bulkheads.computeIfAbsent(name, _ -> new Bulkhead());
         CompletableFuture<Boolean> permit = new CompletableFuture<>();

@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// `LocalResponseCache`: answers to GET are kept in memory and given again, separately for each [CacheKey].
+/// `LocalResponseCache`: answers to GET are kept in memory and given again, separately for each
+/// [CacheKey].
 ///
 /// @param ttlMs how long an answer is good
 /// @param staleMs how much longer it is given where the service has none; 0: never
-/// @param bytes that the route's answers may take together
+/// @param maxBytes that the route's answers may take together
 public record CacheFilter(long ttlMs, long staleMs, long maxBytes) implements RouteFilter {
 
     private static final String SETTINGS = "filter.local-response-cache.";

@@ -11,16 +11,17 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// `CircuitBreaker`: after too many failures nobody is asked for a while, and another path answers. The figures are those of resilience4j, and its settings are read.
+/// `CircuitBreaker`: after too many failures nobody is asked for a while, and another path answers.
+/// The figures are those of resilience4j, and its settings are read.
 ///
 /// @param name those of one name share one state
 /// @param fallback path that a route of the gateway answers; `null`: the failure is told
 /// @param statuses answers that count as failures
-/// @param window how many of the last calls are looked at
-/// @param least calls before anything is judged
+/// @param windowSize how many of the last calls are looked at
+/// @param minCalls calls before anything is judged
 /// @param failurePercent above it the breaker opens
 /// @param openMs how long nobody is asked
-/// @param trials calls that are let through then, to see
+/// @param halfOpenCalls calls that are let through then, to see
 /// @param timeoutMs a call that takes longer has failed; 0: for ever
 public record CircuitBreakerFilter(
         String name,

@@ -16,9 +16,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// `RequireClient`: only clients that the routes name go on. They prove who they are by an API key, by name and password (`Basic`), by a signature, or by a certificate.
+/// `RequireClient`: only clients that the routes name go on. They prove who they are by an API key,
+/// by name and password (`Basic`), by a signature, or by a certificate.
 ///
-/// @param ways of `key`, `basic`, `signature`, `certificate`: one of them is enough
+/// @param methods of `key`, `basic`, `signature`, `certificate`: one of them is enough
 /// @param header that has the key
 /// @param query parameter that may have it; empty: none
 record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, String header, String query)

@@ -10,9 +10,10 @@ import io.mainstay.gateway.plan.Clause;
 import java.util.List;
 import java.util.Locale;
 
-/// `Compress`: answers that are text go to clients as gzip, if they take that and the service has not packed them itself.
+/// `Compress`: answers that are text go to clients as gzip, if they take that and the service has
+/// not packed them itself.
 ///
-/// @param leastBytes shorter ones stay as they are
+/// @param minBytes shorter ones stay as they are
 /// @param types of content, by how they begin; empty: the usual texts
 public record CompressFilter(long minBytes, List<String> types) implements RouteFilter {
 

@@ -55,7 +55,7 @@ public final class FilterContext {
         return value;
     }
 
-    /// Runs `what` when the request leaves its route, however that comes about.
+    /// Runs `value` when the request leaves its route, however that comes about.
     void onEnd(Runnable value) {
         if (endActions == null) {
             endActions = new ArrayList<>(2);
@@ -92,7 +92,7 @@ public final class FilterContext {
         return recorder != null;
     }
 
-    /// @param its `null`: nobody
+    /// @param newRecorder `null`: nobody
     public void recorder(@Nullable IdempotencyRecorder newRecorder) {
         recorder = newRecorder;
     }

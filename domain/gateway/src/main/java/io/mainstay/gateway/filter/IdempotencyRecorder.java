@@ -4,7 +4,7 @@ import io.mainstay.gateway.http.HeaderFields;
 
 /// Takes the one answer of a request that must not be made twice. It is told once.
 ///
-/// @param id of the request in [Replies]
+/// @param id of the request in [IdempotencyStore]
 public record IdempotencyRecorder(IdempotencyStore store, String id, String fingerprint) {
 
     /// Of a body that is kept.
@@ -22,7 +22,8 @@ public record IdempotencyRecorder(IdempotencyStore store, String id, String fing
 
     /// The gateway has answered.
     ///
-    /// @param reached whether a service may have heard of the request: then nobody may send it once more
+    /// @param mayHaveReachedService whether a service may have heard of the request: then nobody
+    ///     may send it once more
     public void onGatewayError(boolean mayHaveReachedService, DirectResponse error) {
         if (mayHaveReachedService) {
             store.complete(id, fingerprint, error);

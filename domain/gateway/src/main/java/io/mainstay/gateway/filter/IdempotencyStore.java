@@ -8,7 +8,7 @@ public interface IdempotencyStore {
     /// What is known of a request.
     sealed interface Claim {
 
-        /// Nobody has sent it before: it is the caller's to answer, by [#keep] or [#release].
+        /// Nobody has sent it before: it is the caller's to answer, by [#complete] or [#release].
         record First() implements Claim {}
 
         /// @param fingerprint of the request that was answered so

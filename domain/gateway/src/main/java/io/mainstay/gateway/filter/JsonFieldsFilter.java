@@ -15,10 +15,11 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Locale;
 
-/// `RemoveJsonAttributesResponseBody`: takes fields out of answers in JSON, which are read as a whole for it.
+/// `RemoveJsonAttributesResponseBody`: takes fields out of answers in JSON, which are read as a
+/// whole for it.
 ///
 /// @param names of the fields
-/// @param everywhere whether also within other objects
+/// @param recursive whether also within other objects
 public record JsonFieldsFilter(List<String> names, boolean recursive) implements ResponseBodyFilter {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();

@@ -35,7 +35,7 @@ public final class KeyResolverFactory {
 
     private KeyResolverFactory() {}
 
-    /// @param written as `#{@userKeyResolver}` or in our own form
+    /// @param configured as `#{@userKeyResolver}` or in our own form
     /// @param settings with `key-resolvers.userKeyResolver`
     public static Function<GatewayRequest, @Nullable String> of(String configured, PlanSettings settings)
             throws BadClauseException {

@@ -20,8 +20,8 @@ import java.util.function.Function;
 /// @param key what requests that belong together have in common; `null` but for [Kind#HASH]
 /// @param namespace of the service
 /// @param slowStartMs for so long an instance that has come up gets less than its share
-/// @param only labels or metadata that an instance must have; empty: all count
-/// @param near whether instances of the gateway's own zone come first
+/// @param requiredLabels labels or metadata that an instance must have; empty: all count
+/// @param zoneFirst whether instances of the gateway's own zone come first
 /// @param servers addresses that replace the registry's instances; usually none
 public record LoadBalancingPolicy(
         Kind kind,

@@ -28,7 +28,7 @@ public final class LocalRateLimiter {
         this.clock = clock;
     }
 
-    /// @param left whole tokens after this call
+    /// @param remaining whole tokens after this call
     /// @param waitMs until there are enough; 0 if there were
     record Decision(boolean allowed, long remaining, long waitMs) {}
 
@@ -72,7 +72,8 @@ public final class LocalRateLimiter {
         }
     }
 
-    /// Counts one more request if there were fewer than `most` in the last `windowMs`. Those of the part of the window before the last full one are taken as evenly spread.
+    /// Counts one more request if there were fewer than `max` in the last `windowMs`. Those of the
+    /// part of the window before the last full one are taken as evenly spread.
     ///
     /// @return `waitMs`: until there may be more; 0 if there are some left
     Decision countInWindow(String key, long max, long windowMs) {
@@ -88,7 +89,7 @@ public final class LocalRateLimiter {
     /// The place of one more request in a line that moves on evenly.
     ///
     /// @param rate requests a second
-    /// @param queue that may wait
+    /// @param maxWaiting that may wait
     /// @return milliseconds until its turn; -1: too many wait
     long reserveSlot(String key, long rate, long maxWaiting) {
         long now = clock.nanoTime();

@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 
-/// `Mirror=lb://orders-next, 10`: a copy of some requests goes to another service, too. Its answers are thrown away, and nobody waits for them.
+/// `Mirror=lb://orders-next, 10`: a copy of some requests goes to another service, too. Its answers
+/// are thrown away, and nobody waits for them.
 ///
-/// @param share 0 to 1
+/// @param fraction 0 to 1
 record MirrorFilter(TargetUrl target, double fraction) implements RouteFilter {
 
     /// Larger bodies are not copied.

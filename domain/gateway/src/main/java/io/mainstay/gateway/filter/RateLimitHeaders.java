@@ -7,8 +7,8 @@ final class RateLimitHeaders {
 
     private RateLimitHeaders() {}
 
-    /// @param most requests in `windowSeconds`
-    /// @param left of them
+    /// @param limit requests in `windowSeconds`
+    /// @param remaining of them
     /// @param resetSeconds until there are more
     static void add(HeaderFields fields, long limit, long windowSeconds, long remaining, long resetSeconds) {
         fields.add(

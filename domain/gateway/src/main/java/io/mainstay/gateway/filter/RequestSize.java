@@ -4,9 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
 
-/// Refuses requests whose body is larger. One whose length is not known in advance is counted while it comes.
+/// Refuses requests whose body is larger. One whose length is not known in advance is counted while
+/// it comes.
 ///
-/// @param mostBytes of the body
+/// @param maxBytes of the body
 public record RequestSize(long maxBytes) implements RouteFilter {
 
     @Override

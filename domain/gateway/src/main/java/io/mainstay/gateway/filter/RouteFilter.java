@@ -4,7 +4,8 @@ import io.mainstay.gateway.http.GatewayResponse;
 
 import org.jspecify.annotations.Nullable;
 
-/// One filter of a route. Immutable, for all threads; what it must remember of a request lies in its [Call]. Does not block.
+/// One filter of a route. Immutable, for all threads; what it must remember of a request lies in
+/// its [FilterContext]. Does not block.
 public interface RouteFilter {
 
     /// Changes the request on its way to the service.

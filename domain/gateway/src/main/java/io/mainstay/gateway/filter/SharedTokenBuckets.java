@@ -8,10 +8,10 @@ public interface SharedTokenBuckets {
     /// The owner of a bucket did not answer.
     long UNAVAILABLE = -1;
 
-    /// Takes up to `wanted` tokens out of a bucket, for this node to spend.
+    /// Takes up to `requested` tokens out of a bucket, for this node to spend.
     ///
     /// @param rate tokens that come each second
     /// @param burst what fits in
-    /// @return how many it got, or [#AWAY]
+    /// @return how many it got, or [#UNAVAILABLE]
     CompletableFuture<Long> lease(String key, double rate, long burst, long requested);
 }

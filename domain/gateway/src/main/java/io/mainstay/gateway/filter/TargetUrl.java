@@ -14,7 +14,8 @@ import java.util.Locale;
 /// @param host name or address; of `lb` the service, of `forward` empty
 /// @param port -1: the usual one
 /// @param path with its query; empty if there is none
-/// @param named whether an operator wrote host and port down; a client may have chosen them otherwise
+/// @param operatorDefined whether an operator wrote host and port down; a client may have chosen
+///     them otherwise
 public record TargetUrl(String scheme, String host, int port, String path, boolean operatorDefined) {
 
     public static TargetUrl of(String text, boolean operatorDefined) throws BadClauseException {

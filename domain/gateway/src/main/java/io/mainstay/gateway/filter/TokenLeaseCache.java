@@ -24,7 +24,7 @@ public final class TokenLeaseCache {
         EMPTY,
         /// The owner of the bucket is not there.
         UNAVAILABLE,
-        /// [Lease#asked] tells more.
+        /// [Lease#pendingRequest] tells more.
         PENDING
     }
 

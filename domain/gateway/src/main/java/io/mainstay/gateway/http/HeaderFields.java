@@ -14,10 +14,12 @@ import java.util.function.BiConsumer;
 /// bytes   …Host: shop.example␍␊Accept: */*␍␊…X-Added1…
 /// places  nameFrom, nameTo, valueFrom, valueTo | nameFrom, …
 /// ```
-/// What came is never copied into objects unless somebody asks for it, since most fields only pass through. What is added later goes to the end of the same array.
-/// A character is one byte (ISO 8859-1), so every byte goes out as it came in. Names are compared without regard to case.
+/// What came is never copied into objects unless somebody asks for it, since most fields only pass
+/// through. What is added later goes to the end of the same array. A character is one byte (ISO
+/// 8859-1), so every byte goes out as it came in. Names are compared without regard to case.
 ///
-/// Not thread-safe. Whoever adds has checked name and value: see [#isName] and [#isValue].
+/// Not thread-safe. Whoever adds has checked name and value: see [#isValidName] and
+/// [#isValidValue].
 public final class HeaderFields {
 
     private static final int STRIDE = 4;

@@ -15,7 +15,7 @@ public final class PercentEncoding {
 
     /// Text of UTF-8 bytes. What is no proper encoding stays as it is.
     ///
-    /// @param plus whether `+` is a blank, as in a query
+    /// @param plusIsSpace whether `+` is a blank, as in a query
     public static String decode(String text, boolean plusIsSpace) {
         if (text.indexOf('%') < 0 && (!plusIsSpace || text.indexOf('+') < 0) && isAscii(text)) {
             return text;
@@ -63,7 +63,7 @@ public final class PercentEncoding {
         return encode(text, IN_QUERY);
     }
 
-    /// As [#mendQuery] for a path.
+    /// As [#encodeQuery] for a path.
     public static String encodePath(String text) {
         return encode(text, IN_PATH);
     }

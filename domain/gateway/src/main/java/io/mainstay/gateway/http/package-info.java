@@ -1,4 +1,5 @@
-/// HTTP messages as the gateway handles them: a head is one array of bytes and where its fields begin. Start with [Fields].
+/// HTTP messages as the gateway handles them: a head is one array of bytes and where its fields
+/// begin. Start with [HeaderFields].
 @NullMarked
 package io.mainstay.gateway.http;
 

@@ -1,4 +1,4 @@
-/// What a predicate of a route asks of a request. Start with [Predicates].
+/// What a predicate of a route asks of a request. Start with [PredicateFactory].
 @NullMarked
 package io.mainstay.gateway.match;
 

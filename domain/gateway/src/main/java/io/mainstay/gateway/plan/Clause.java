@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /// A predicate or a filter as it was written: `Path=/orders/**`, or a name with named arguments.
 ///
 /// @param name as in Spring Cloud Gateway's catalogue
-/// @param args in their order; those without a name are [#unnamed]
+/// @param args in their order; those without a name are [#positionalKey]
 public record Clause(String name, SequencedMap<String, String> args) {
 
     private static final String POSITIONAL_PREFIX = "_genkey_";

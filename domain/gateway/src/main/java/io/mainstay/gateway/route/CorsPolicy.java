@@ -18,10 +18,10 @@ import java.util.regex.Pattern;
 /// What pages of other sites may do, as Spring's `CorsConfiguration` has it.
 ///
 /// @param origins `*` or addresses
-/// @param patterns of addresses
+/// @param originPatterns of addresses
 /// @param methods empty: GET and HEAD
-/// @param headers that a page may send
-/// @param exposed that a page may read
+/// @param allowedHeaders that a page may send
+/// @param exposedHeaders that a page may read
 /// @param maxAgeSeconds -1: browsers decide
 public record CorsPolicy(
         List<String> origins,
@@ -87,7 +87,7 @@ public record CorsPolicy(
 
     /// Answers a browser that asks before it sends a request, and what is not allowed.
     ///
-    /// @param answered gets what the answer of the service shall say in addition
+    /// @param responseHeaders gets what the answer of the service shall say in addition
     /// @return `null`: the request goes on
     public @Nullable DirectResponse check(GatewayRequest request, HeaderFields responseHeaders) {
         boolean preflight = isPreflight(request);

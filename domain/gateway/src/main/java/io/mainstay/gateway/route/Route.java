@@ -22,13 +22,14 @@ import java.util.List;
 /// @param uri where it leads
 /// @param predicates in their order; all must hold
 /// @param filters in the order in which they see a request
-/// @param changes of the bodies of answers, in the order in which they are made
+/// @param bodyFilters of the bodies of answers, in the order in which they are made
 /// @param balance how an instance is chosen
 /// @param certificate name of the one that is shown to the service; empty: none
-/// @param ahead whether connections are made before a request needs them
-/// @param connectMs time to connect, at most
-/// @param responseMs time from the request's end to the answer's head, at most; 0: for ever
-/// @param totalMs time for all attempts together until the answer begins, at most; 0: for ever
+/// @param connectAhead whether connections are made before a request needs them
+/// @param connectTimeoutMs time to connect, at most
+/// @param responseTimeoutMs time from the request's end to the answer's head, at most; 0: for ever
+/// @param totalTimeoutMs time for all attempts together until the answer begins, at most; 0: for
+///     ever
 /// @param retryPercent of all requests that may be sent once more; 0: all
 /// @param hedge when a second instance is asked; `null`: never
 /// @param cors what pages of other sites may do; `null`: [GlobalCors] applies
@@ -70,7 +71,7 @@ public record Route(
         return found;
     }
 
-    /// See [WorstCase].
+    /// See [WorstCaseLatency].
     public WorstCaseLatency worstCase() {
         return WorstCaseLatency.of(this, totalTimeoutMs);
     }

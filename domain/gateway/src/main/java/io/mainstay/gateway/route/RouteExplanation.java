@@ -26,14 +26,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/// What would become of a request: the routes that nearly fit, the one that does, and what each of its filters changes. Nothing is sent.
+/// What would become of a request: the routes that nearly fit, the one that does, and what each of
+/// its filters changes. Nothing is sent.
 ///
-/// @param near routes that come first and whose path fits, with what does not hold
+/// @param nearMatches routes that come first and whose path fits, with what does not hold
 /// @param route the one that fits; `null`: none does
 /// @param predicates of that route; all hold
 /// @param variables what its patterns captured
 /// @param steps what its filters do on the way to the service
-/// @param answer status that the gateway answers with itself; 0: the request goes on
+/// @param directStatus status that the gateway answers with itself; 0: the request goes on
 /// @param target where it goes, with its path as the service sees it; empty: nowhere
 public record RouteExplanation(
         List<NearMatch> nearMatches,
@@ -83,11 +84,11 @@ public record RouteExplanation(
     public record PredicateResult(String predicate, boolean matches) {}
 
     /// @param filter as it was written
-    /// @param changes of the request, one for each line that is new or gone
-    /// @param onAnswer the same of a plain answer with status 200
+    /// @param requestChanges of the request, one for each line that is new or gone
+    /// @param responseChanges the same of a plain answer with status 200
     public record FilterStep(String filter, List<String> requestChanges, List<String> responseChanges) {}
 
-    /// @param limits of the caller's own, so that a question takes nothing from anybody
+    /// @param rateLimiter of the caller's own, so that a question takes nothing from anybody
     /// @param isRegistered whether there is a service, by its name in capitals
     public static RouteExplanation of(
             Router router, GatewayRequest request, LocalRateLimiter rateLimiter, Predicate<String> isRegistered) {

@@ -29,7 +29,7 @@ public final class RouteMetrics {
     }
 
     /// @param status of the answer; 0: the client was gone before there was one
-    /// @param tookNanos from the request's head to the answer's end
+    /// @param latencyNanos from the request's head to the answer's end
     public void onRequestEnd(int status, long latencyNanos) {
         inFlight.decrement();
         byStatusClass[Math.clamp(status / 100, 0, 5)].increment();
@@ -56,7 +56,7 @@ public final class RouteMetrics {
         return retries.sum();
     }
 
-    /// @param first digit of the status, 1 to 5; 0: clients that were gone
+    /// @param statusClass digit of the status, 1 to 5; 0: clients that were gone
     public long responses(int statusClass) {
         return byStatusClass[statusClass].sum();
     }
@@ -82,9 +82,10 @@ public final class RouteMetrics {
         return counts;
     }
 
-    /// How long that share of all requests took at most, in milliseconds, rounded up to a step; 0 without requests.
+    /// How long that share of all requests took at most, in milliseconds, rounded up to a step; 0
+    /// without requests.
     ///
-    /// @param share 0 to 1
+    /// @param quantile 0 to 1
     public double percentileMs(double quantile) {
         long total = 0;
         for (int i = 0; i < BUCKETS; i++) {

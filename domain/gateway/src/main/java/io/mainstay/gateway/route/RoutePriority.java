@@ -25,8 +25,9 @@ public enum RoutePriority {
 
     /// What is turned away.
     ///
-    /// @param mostRequests under way at once on this node, above which `low` goes; `normal` at half as many more, `high` at twice as many; 0: no limit
-    /// @param ordered by an operator: this rank and those below; `null`: none
+    /// @param maxRequests under way at once on this node, above which `low` goes; `normal` at half
+    ///     as many more, `high` at twice as many; 0: no limit
+    /// @param forcedUpTo by an operator: this rank and those below; `null`: none
     public record LoadShedding(int maxRequests, @Nullable RoutePriority forcedUpTo) {
 
         static LoadShedding of(PlanSettings settings) throws BadClauseException {
@@ -44,7 +45,7 @@ public enum RoutePriority {
             return RoutePriority.of(forced, "load.shed");
         }
 
-        /// @param running requests under way on this node
+        /// @param inFlight requests under way on this node
         public boolean shouldShed(RoutePriority priority, int inFlight) {
             return forcedUpTo != null && priority.compareTo(forcedUpTo) <= 0
                     || maxRequests > 0 && inFlight > maxRequests * (2L + priority.ordinal()) / 2;

@@ -60,7 +60,7 @@ public final class RouterBuilder {
     /// @param router `null` if the problems make the plan unusable
     public record Result(@Nullable Router router, List<PlanProblem> problems) {}
 
-    /// @param figures of a route by its id: they outlive changes
+    /// @param metrics of a route by its id: they outlive changes
     public static Result build(
             RoutePlan plan, long revision, Function<String, RouteMetrics> metrics) {
         return new RouterBuilder(plan, metrics).build(revision);

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Function;
 
-/// `Share=10, cookie:user`: holds for so many of a hundred users, always for the same ones; those of 10 are among those of 20. Without a key for as many requests.
+/// `Share=10, cookie:user`: holds for so many of a hundred users, always for the same ones; those
+/// of 10 are among those of 20. Without a key for as many requests.
 ///
-/// @param share 0 to 1
+/// @param fraction 0 to 1
 /// @param key `null`: each request by itself
 record SharePredicate(double fraction, @Nullable Function<GatewayRequest, @Nullable String> key)
         implements RoutePredicate {

@@ -4,7 +4,7 @@ import java.util.List;
 
 /// What a token must be like.
 ///
-/// @param keys address of a JWK set, or of an issuer that names it (`issuer:https://…`)
+/// @param keySource address of a JWK set, or of an issuer that names it (`issuer:https://…`)
 /// @param issuer `iss`; empty: any
 /// @param audiences `aud` must contain one of them; empty: any
 /// @param algorithms `alg` must be one of them; empty: any that is implemented

@@ -28,7 +28,7 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /// Loads generated files with Spring Boot's own loaders, profile handling and `Binder`, and expects
-/// the same routes from [RouteFile]. The beans have the shape of Spring Cloud Gateway's.
+/// the same routes from [RouteFileReader]. The beans have the shape of Spring Cloud Gateway's.
 public class SpringBinderDifferentialTest {
 
     private static final String SETTING = "httpclient.connect-timeout";

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// All [Acl]s at a moment. Immutable.
+/// All [KafkaAcl]s at a moment. Immutable.
 public final class AclSet {
 
     public static final AclSet NONE = new AclSet(new TreeSet<>());
@@ -25,11 +25,12 @@ public final class AclSet {
         return all.isEmpty();
     }
 
-    /// Whether somebody may do something. What no ACL is about is open to everybody, as far as their role goes; what one is about is closed to all but those who are
-    /// allowed. A denial counts more than any permission.
+    /// Whether somebody may do something. What no ACL is about is open to everybody, as far as
+    /// their role goes; what one is about is closed to all but those who are allowed. A denial
+    /// counts more than any permission.
     ///
-    /// @param who as [Acl#principal]
-    /// @param where the client's address
+    /// @param principal as [KafkaAcl#principal]
+    /// @param host the client's address
     public boolean isAllowed(String principal, String host, byte operation, byte resource, String name) {
         boolean hasNoAcls = true;
         boolean isAllowed = false;

@@ -3,7 +3,7 @@ package io.mainstay.log.api;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
-/// The [Acls] of the cluster. Thread-safe.
+/// The [AclSet] of the cluster. Thread-safe.
 public interface AclStore {
 
     /// How many there may be.

@@ -2,10 +2,12 @@ package io.mainstay.log.api;
 
 import java.util.Comparator;
 
-/// Who may do what with topics, consumer groups or names of producers. Numbers mean what they mean in Kafka's protocol.
+/// Who may do what with topics, consumer groups or names of producers. Numbers mean what they mean
+/// in Kafka's protocol.
 ///
-/// @param resource [#TOPIC], [#GROUP] or [#PRODUCER]
-/// @param pattern [#LITERAL]: `name` is the whole name, or `*` for all; [#PREFIXED]: names that begin so
+/// @param resource [#TOPIC], [#GROUP] or [#TRANSACTIONAL_ID]
+/// @param pattern [#LITERAL]: `name` is the whole name, or `*` for all; [#PREFIXED]: names that
+///     begin so
 /// @param principal `User:ann`, or `User:*` for everybody
 /// @param host the client's address, or `*`
 /// @param operation [#ALL] or one of the others

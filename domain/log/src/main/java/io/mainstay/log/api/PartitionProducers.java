@@ -23,8 +23,9 @@ public interface PartitionProducers {
     /// A producer, as a partition knows it.
     ///
     /// @param lastSequence number of its last record; -1: it has written none in this epoch
-    /// @param lastMs Unix time of its last batch
-    /// @param openedAt offset of the first record of its open transaction; -1: none is open
+    /// @param lastWriteMs Unix time of its last batch
+    /// @param transactionStartOffset offset of the first record of its open transaction; -1: none
+    ///     is open
     record ActiveProducer(Producer producer, int lastSequence, long lastWriteMs, long transactionStartOffset) {}
 
     enum AbortResult {

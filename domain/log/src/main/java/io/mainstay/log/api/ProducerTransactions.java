@@ -22,10 +22,12 @@ public interface ProducerTransactions {
     /// The node that answers for that name; -1: nobody does at the moment.
     int coordinator(String transactionalId);
 
-    /// A producer begins under a name. What its predecessor left open is given up first: until then [Reason#BUSY].
+    /// A producer begins under a name. What its predecessor left open is given up first: until then
+    /// [Reason#BUSY].
     ///
     /// @param timeoutMs a transaction that is open for longer is given up
-    /// @param known who the producer is, if it goes on after an error; [Producer#NONE]: it is new
+    /// @param expected who the producer is, if it goes on after an error; [Producer#NONE]: it is
+    ///     new
     CompletableFuture<Outcome> initProducer(String transactionalId, int timeoutMs, Producer expected);
 
     /// Takes partitions into the producer's transaction, which is open then. Records can be written to them from now on.

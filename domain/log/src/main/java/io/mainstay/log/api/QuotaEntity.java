@@ -6,8 +6,8 @@ import java.util.Comparator;
 
 /// Whom a quota is for: a user, a client id, or a client id of a user.
 ///
-/// @param user a name, or [#OTHERS]; `null`: whoever it is
-/// @param client an id as clients give themselves, or [#OTHERS]; `null`: whichever it is
+/// @param user a name, or [#DEFAULT]; `null`: whoever it is
+/// @param client an id as clients give themselves, or [#DEFAULT]; `null`: whichever it is
 public record QuotaEntity(@Nullable String user, @Nullable String client)
         implements Comparable<QuotaEntity> {
 

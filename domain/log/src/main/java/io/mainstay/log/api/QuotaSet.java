@@ -31,7 +31,8 @@ public final class QuotaSet {
 
     /// What holds for a client.
     ///
-    /// @param together who share it: all clients with that user, that client id, or both; a part that is `null` makes no difference
+    /// @param sharedBy who share it: all clients with that user, that client id, or both; a part
+    ///     that is `null` makes no difference
     public record EffectiveQuota(QuotaEntity sharedBy, double rate) {}
 
     /// The quota that is closest to a client, in Kafka's order: those of its user with its client id, then those of its user, then those of its client id. `null`: it has none.
@@ -43,7 +44,7 @@ public final class QuotaSet {
         return found == null ? find(kind, null, user, client) : found;
     }
 
-    /// @param asUser under which users are looked for: that one, the others, or none
+    /// @param lookupUser under which users are looked for: that one, the others, or none
     private @Nullable EffectiveQuota find(
             QuotaKind kind, @Nullable String lookupUser, String user, String client) {
         QuotaEntity sharedBy = new QuotaEntity(lookupUser == null ? null : user, client);

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The [Quotas] of the cluster. Thread-safe.
+/// The [QuotaSet] of the cluster. Thread-safe.
 public interface QuotaStore {
 
     /// How many users, client ids and pairs of them may have quotas.

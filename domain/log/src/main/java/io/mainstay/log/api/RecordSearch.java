@@ -4,13 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// What people ask for who look into a partition. Nobody's place moves, and records of transactions that are open or were given up show, too.
+/// What people ask for who look into a partition. Nobody's place moves, and records of transactions
+/// that are open or were given up show, too.
 ///
 /// @param offset from which on
 /// @param sinceMs Unix time from which on, in place of `offset`; -1: `offset` says it
 /// @param key that records have; `null`: any
-/// @param most records
-/// @param mostBytes of a key, a value or a header that are given
+/// @param maxRecords records
+/// @param maxFieldBytes of a key, a value or a header that are given
 public record RecordSearch(
         TopicView topic,
         int partition,
@@ -21,7 +22,7 @@ public record RecordSearch(
         int maxFieldBytes) {
 
     /// @param next from where on nobody looked: records may follow there
-    /// @param problem why there is nothing, a sentence; empty if all went well
+    /// @param error why there is nothing, a sentence; empty if all went well
     public record Result(List<RecordPreview> records, long next, String error) {}
 
     /// @param timeMs its Unix time

@@ -23,8 +23,8 @@ public interface ShareGroupDelivery {
 
     /// Gives a member what is free among the records that were read from `from` on.
     ///
-    /// @param found with [#committedOnly] as the group has it
-    /// @param most records
+    /// @param found with [#isReadCommitted] as the group has it
+    /// @param maxRecords records
     List<AcquiredRange> acquire(
             String group,
             TopicView topic,
@@ -35,14 +35,14 @@ public interface ShareGroupDelivery {
             int maxRecords);
 
     /// @param last belongs to it
-    /// @param deliveries with this one
+    /// @param deliveryCount with this one
     record AcquiredRange(long first, long last, int deliveryCount) {}
 
     /// Settles records that the member has; all of them, or none.
     CompletableFuture<AckResult> acknowledge(
             String group, TopicView topic, int partition, String member, List<AckBatch> acks);
 
-    /// @param each one verdict for all records of the range, or one for each of them
+    /// @param types one verdict for all records of the range, or one for each of them
     record AckBatch(long first, long last, List<AckType> types) {}
 
     enum AckType implements NumberedEnum {
@@ -84,6 +84,7 @@ public interface ShareGroupDelivery {
     /// Gives back at once all that a member has.
     void release(String group, String member);
 
-    /// Calls `free` when records of a partition may be free again that somebody had, until the answer is closed.
+    /// Calls `onAvailable` when records of a partition may be free again that somebody had, until
+    /// the answer is closed.
     AutoCloseable watch(List<Long> partitions, Runnable onAvailable);
 }

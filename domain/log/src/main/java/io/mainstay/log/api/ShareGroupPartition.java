@@ -2,7 +2,7 @@ package io.mainstay.log.api;
 
 /// One partition of a topic for one share group.
 ///
-/// @param partition its id, see [TopicView#partition]
+/// @param partition its id, see [TopicView#partitionId]
 public record ShareGroupPartition(String group, long partition) implements Comparable<ShareGroupPartition> {
 
     @Override

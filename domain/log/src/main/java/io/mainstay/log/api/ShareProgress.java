@@ -8,13 +8,14 @@ import java.util.List;
 ///
 /// @param epoch of this state: rises when a tool puts the group elsewhere
 /// @param start the first offset that is not settled; [#UNKNOWN]: nobody has read yet
-/// @param later what is known of offsets from there on, in their order; what is missing was never given to anybody
+/// @param ranges what is known of offsets from there on, in their order; what is missing was never
+///     given to anybody
 public record ShareProgress(int epoch, long start, List<Range> ranges) {
 
     public static final long UNKNOWN = -1;
 
     /// @param last of the range, which belongs to it
-    /// @param deliveries how often they were given
+    /// @param deliveryCount how often they were given
     public record Range(long first, long last, DeliveryState state, int deliveryCount) {}
 
     /// What becomes of records that were given.

@@ -45,7 +45,8 @@ public interface TopicStore {
     /// Which offsets a partition has; `null` if it is not there or not led here.
     @Nullable PartitionOffsets leaderOffsets(TopicView topic, int partition);
 
-    /// As [#position], where another node leads, too: as far as this node's copy goes, which may be a moment behind.
+    /// As [#leaderOffsets], where another node leads, too: as far as this node's copy goes, which
+    /// may be a moment behind.
     @Nullable PartitionOffsets localOffsets(TopicView topic, int partition);
 
     /// Appends one batch of records, as Kafka's producers make it, if it is valid for the topic. Batches of one caller to a partition get their offsets in the order of calls.
@@ -71,11 +72,11 @@ public interface TopicStore {
     /// @param done called once, on this thread if what is asked for is in memory
     void read(ReadRequest read, Consumer<ReadOutcome> done);
 
-    /// As [#read] in this node's copy, as [#latest].
+    /// As [#read] in this node's copy, as [#localOffsets].
     void readLocal(ReadRequest read, Consumer<ReadOutcome> done);
 
     /// Finds the first record with that timestamp or a later one, in this node's replica, as
-    /// [#latest]. Fails if records cannot be read, or after 30 s.
+    /// [#localOffsets]. Fails if records cannot be read, or after 30 s.
     ///
     /// @param timeMs Unix time in milliseconds
     CompletableFuture<Optional<TimedOffset>> offsetForTime(
@@ -96,19 +97,20 @@ public interface TopicStore {
     void truncate(TopicView topic, int partition, long before, Consumer<AppendOutcome> done);
 
     /// Finds where a leader epoch ended, as Kafka's `OffsetForLeaderEpoch` does. The current epoch
-    /// ends at the end of the partition, whether or not it has records. `null` as [#position].
+    /// ends at the end of the partition, whether or not it has records. `null` as [#leaderOffsets].
     @Nullable EpochEnd endOfEpoch(TopicView topic, int partition, int epoch);
 
     /// The leader epoch of the record at an offset, or the current one from the end of the
     /// partition on; -1 if the partition is not led here.
     int epochAt(TopicView topic, int partition, long offset);
 
-    /// Calls `changed` each time when one of these partitions has changed, until the answer is closed. Not for what blocks.
+    /// Calls `onChange` each time when one of these partitions has changed, until the answer is
+    /// closed. Not for what blocks.
     AutoCloseable watch(Collection<Long> partitions, Runnable onChange);
 
     /// @param node that leads
     /// @param epoch grows with each leader
-    /// @param copies nodes that have the partition
+    /// @param replicas nodes that have the partition
     record Leadership(int node, int epoch, List<Integer> replicas) {}
 
     /// @param committedOnly nothing from where a transaction is open on

@@ -8,11 +8,12 @@ import java.util.UUID;
 ///
 /// @param id unique for ever: a topic of the same name that is made later has another one
 /// @param number the same, shorter, and a part of the ids of its partitions
-/// @param groups raft group of each partition
+/// @param raftGroups raft group of each partition
 /// @param settings that were given, by their names; the others are as [TopicSetting] says
-/// @param legacy whether it was created and last altered below format level 5. It then behaves as in
+/// @param legacy whether it was created and last altered below format level 5. It then behaves as
+///     in
 ///     release 0.2.0: `compression.type`, timestamp bounds and `min.insync.replicas` have no effect
-/// @param arrivals by partition, for those that have had a future timestamp
+/// @param arrivalMarks by partition, for those that have had a future timestamp
 public record TopicView(
         String name,
         UUID id,

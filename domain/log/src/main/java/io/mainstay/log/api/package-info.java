@@ -1,4 +1,5 @@
-/// What heads and other domains may ask of the log: topics, and records by offset. Start with [Logs].
+/// What heads and other domains may ask of the log: topics, and records by offset. Start with
+/// [TopicStore].
 @NullMarked
 package io.mainstay.log.api;
 

@@ -58,7 +58,7 @@ public final class BatchValidator {
                 || (target != null && target.type() != CompressionType.NONE);
     }
 
-    /// @param batch from its position to its limit, accepted by [BatchRules#refusal]; not modified
+    /// @param batch from its position to its limit, accepted by [BatchRules#validate]; not modified
     public static Result validate(ByteBuffer batch, BatchPolicy policy, long nowMs) {
         try {
             return new BatchValidator(policy, nowMs).validate(batch);

@@ -2,7 +2,8 @@ package io.mainstay.log.command;
 
 import java.nio.ByteBuffer;
 
-/// The head of a batch of records in Kafka's format 2, which is how records are sent, stored and read.
+/// The head of a batch of records in Kafka's format 2, which is how records are sent, stored and
+/// read.
 ///
 /// ```
 ///  0            8        12       16      17    21           23                27       35      43           51       53         57      61
@@ -11,11 +12,13 @@ import java.nio.ByteBuffer;
 ///  |            |        | epoch  |       |     |            |                 | timeMs | timeMs|            |        |          |       |
 ///  +------------+--------+--------+-------+-----+------------+-----------------+--------+-------+------------+--------+----------+-------+--------
 /// ```
-/// Big-endian. `length` counts the bytes behind itself; `crc` is the CRC32C of everything behind itself. Offset and leader epoch lie before it, so they are
-/// written when a batch is read, and the rest stays as its producer sent it.
+/// Big-endian. `length` counts the bytes behind itself; `crc` is the CRC32C of everything behind
+/// itself. Offset and leader epoch lie before it, so they are written when a batch is read, and the
+/// rest stays as its producer sent it.
 ///
 /// @param lastOffsetDelta offset of the last record, counted from the first
-/// @param newestMs the highest time of a record, Unix time in milliseconds; -1 if records have none
+/// @param maxTimestampMs the highest time of a record, Unix time in milliseconds; -1 if records
+///     have none
 /// @param producerId -1: the producer numbers nothing
 /// @param sequence of the first record among those that the producer sent to this partition
 public record BatchHeader(

@@ -15,7 +15,7 @@ import io.mainstay.log.command.PartitionCommand.Truncate;
 
 import java.nio.ByteBuffer;
 
-/// Bytes of a [LogCommand].
+/// Bytes of a [PartitionCommand].
 ///
 /// ```
 /// kind (1) | partition (8) | append:   leaderEpoch (4) | end (1) | batch

@@ -13,7 +13,7 @@ import java.util.List;
 /// Changes the transactions of producers. See [io.mainstay.log.api.ProducerTransactions].
 ///
 /// [Begin], [Add], [End] and [Ended] are written below format level 5, the others from that level
-/// on. Fields named `fresh` hold a random producer id, for the case that a new one is needed.
+/// on. Fields named `spareId` hold a random producer id, for the case that a new one is needed.
 public sealed interface ProducerTransactionCommand {
 
     /// The format level of the first four commands.
@@ -37,7 +37,7 @@ public sealed interface ProducerTransactionCommand {
 
     /// Gives a producer instance its epoch, and fences all earlier ones.
     ///
-    /// @param known the instance's id and epoch if it recovers from an error, or [Producer#NONE]
+    /// @param expected the instance's id and epoch if it recovers from an error, or [Producer#NONE]
     record Initialize(String name, int timeoutMs, Producer expected, long spareId)
             implements ProducerTransactionCommand {}
 

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// Bytes of a [TopicCommand]: id (two numbers), kind, name, and what the kind has.
+/// Bytes of a [TopicMetadataCommand]: id (two numbers), kind, name, and what the kind has.
 public final class TopicMetadataCommandCodec {
 
     /// Of a [LegacyChange].

@@ -34,7 +34,7 @@ public final class CompactionFilter {
     private final Map<Long, TreeMap<Long, Long>> aborted = new HashMap<>();
 
     /// @param nowMs the raft group's time
-    /// @param deletionMs how long a record without a value stays after a pass has seen it
+    /// @param deleteRetentionMs how long a record without a value stays after a pass has seen it
     public CompactionFilter(KeyOffsetMap offsetMap, List<AbortedTransactionEntry> aborted, long nowMs, long deleteRetentionMs) {
         this.offsetMap = offsetMap;
         this.nowMs = nowMs;

@@ -57,7 +57,8 @@ public final class CompactionPass {
 
     /// May take long, as it reads and writes all of the partition up to there.
     ///
-    /// @param most records from here on are left alone, as somebody may still want the older ones; a batch begins there
+    /// @param limitOffset records from here on are left alone, as somebody may still want the older
+    ///     ones; a batch begins there
     /// @return whether anything was compacted
     public boolean run(long limitOffset) throws IOException {
         long from = Math.max(view.start(), view.compaction().end());

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/// [Groups] of a whole cluster: each is asked of the node that coordinates it.
+/// [ConsumerGroupAdmin] of a whole cluster: each is asked of the node that coordinates it.
 final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
 
     private static final int NO_COORDINATOR = -1;
@@ -28,7 +28,7 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
     private final ToIntFunction<String> coordinator;
     private final Supplier<Set<Integer>> coordinators;
 
-    /// @param own groups that this node coordinates
+    /// @param local groups that this node coordinates
     /// @param coordinator of a group by its name, or -1
     /// @param coordinators the nodes that coordinate groups, with -1 if a partition has no leader
     ClusterConsumerGroupAdmin(

@@ -37,7 +37,7 @@ import java.util.function.IntFunction;
 /// Runs Kafka's group coordinator for the partitions of [#TOPIC] that this node leads.
 ///
 /// A group belongs to one partition by its name. The coordinator's records are stored in a table in
-/// that partition's raft group; see [CoordinatorPartition].
+/// that partition's raft group; see [GroupCoordinatorPartition].
 public final class ConsumerGroupCoordinator implements AutoCloseable {
 
     /// Whose partitions say where consumer groups lie. It is made with the first group.
@@ -112,7 +112,7 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
     /// Starts to serve. The raft groups are running.
     ///
     /// @param shares what share groups read
-    /// @param questions to other nodes, `null`: there are none
+    /// @param rpc to other nodes, `null`: there are none
     public ConsumerGroupCoordinator(
             Platform platform,
             Executors executors,

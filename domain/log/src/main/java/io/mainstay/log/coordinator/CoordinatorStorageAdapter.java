@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Connects the loads and writes of Kafka's coordinator runtime to each [CoordinatorPartition].
+/// Connects the loads and writes of Kafka's coordinator runtime to each
+/// [GroupCoordinatorPartition].
 final class CoordinatorStorageAdapter implements PartitionWriter, CoordinatorLoader<CoordinatorRecord> {
 
     /// A batch becomes one command, which must fit into a proposal.
@@ -62,7 +63,7 @@ final class CoordinatorStorageAdapter implements PartitionWriter, CoordinatorLoa
         return partitions.get(partition.partition()).append(records);
     }
 
-    /// [OffsetRequests] has verified the transaction before the request reaches the runtime.
+    /// [OffsetRequestHandler] has verified the transaction before the request reaches the runtime.
     @Override
     public CompletableFuture<VerificationGuard> maybeStartTransactionVerification(
             TopicPartition partition,

@@ -13,7 +13,7 @@ import java.util.PriorityQueue;
 /// What the coordinator wants to do later: members that are silent for too long, offsets that are too old. Thread-safe.
 final class CoordinatorTimer implements Timer {
 
-    /// How often [#run] is called at least.
+    /// How often [#runDueTasks] is called at least.
     static final int IDLE_POLL_MS = 100;
 
     private final Time time;
@@ -29,7 +29,7 @@ final class CoordinatorTimer implements Timer {
         return time.hiResClockMs();
     }
 
-    /// @param soon lets [#run] be called within milliseconds
+    /// @param callback lets [#runDueTasks] be called within milliseconds
     void setWakeup(Runnable callback) {
         wakeup = callback;
     }

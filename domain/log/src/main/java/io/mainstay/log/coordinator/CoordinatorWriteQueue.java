@@ -47,8 +47,8 @@ final class CoordinatorWriteQueue {
     }
 
     /// @param marker whether it ends a transaction, which a full disk still accepts
-    /// @param commits the end that is acknowledged with it, or -1
-    /// @param stores the end of the table after it, or -1
+    /// @param ackedEnd the end that is acknowledged with it, or -1
+    /// @param tableEnd the end of the table after it, or -1
     private record Write(
             MachineId machine,
             int level,
@@ -73,7 +73,7 @@ final class CoordinatorWriteQueue {
     private CompletableFuture<Void> inFlight = CompletableFuture.completedFuture(null);
 
     /// @param end the number of the table's next record
-    /// @param copy the id of the topic's partition, or [#NO_COPY]
+    /// @param mirrorPartition the id of the topic's partition, or [#NO_MIRROR]
     /// @param afterBackoff runs a task on the event thread after a short delay
     CoordinatorWriteQueue(
             RaftGroup group,

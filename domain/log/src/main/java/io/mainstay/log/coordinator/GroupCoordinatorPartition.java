@@ -64,7 +64,7 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
 
     /// This node leads the partition's raft group.
     ///
-    /// @param copy the id of the topic's partition, or [GroupWriteQueue#NO_COPY]
+    /// @param mirrorPartition the id of the topic's partition, or [CoordinatorWriteQueue#NO_MIRROR]
     record Leadership(RaftGroup group, ConsumerGroupsMachine machine, int term, long mirrorPartition) {}
 
     private final TopicPartition partition;
@@ -80,7 +80,7 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
     private boolean diskFull;
     private long diskFullAtMs;
 
-    /// @param copyIsEmpty whether the topic's partition has never had a record; apply thread
+    /// @param mirrorIsEmpty whether the topic's partition has never had a record; apply thread
     /// @param onPending gets each producer whose offsets are in an open transaction after a load
     GroupCoordinatorPartition(
             int index, Context context, BooleanSupplier mirrorIsEmpty, Consumer<Producer> onPending) {
@@ -98,7 +98,7 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
         listener = registered;
     }
 
-    /// @param now `null` if this node does not lead the partition
+    /// @param newLeadership `null` if this node does not lead the partition
     void onLeadership(@Nullable Leadership newLeadership) {
         if (!Objects.equals(leadership, newLeadership)) {
             reload(newLeadership);

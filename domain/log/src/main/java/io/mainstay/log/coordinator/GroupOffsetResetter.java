@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 /// Moves what a consumer group has read of a topic, as its own commit would.
 record GroupOffsetResetter(OffsetRequestHandler offsets, TopicStore topicStore) {
 
-    /// @param known offsets of the group by partition
+    /// @param committed offsets of the group by partition
     CompletableFuture<ResetOutcome> reset(
             String group, TopicView topic, ResetTarget to, boolean dryRun, Map<Integer, Long> committed) {
         List<CompletableFuture<OffsetChange>> changes = new ArrayList<>();

@@ -30,9 +30,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// [Groups] as Kafka's coordinator knows them.
+/// [ConsumerGroupAdmin] as Kafka's coordinator knows them.
 ///
-/// @param ready makes the place of consumer groups, if there is none yet
+/// @param ensureTopic makes the place of consumer groups, if there is none yet
 record LocalConsumerGroupAdmin(
         GroupCoordinatorService service,
         OffsetRequestHandler offsets,

@@ -38,7 +38,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/// What Kafka's coordinator of share groups asks of records, answered from our [ShareTable] and [Logs].
+/// What Kafka's coordinator of share groups asks of records, answered from our [ShareProgressStore]
+/// and [TopicStore].
 record SharePersister(ShareProgressStore store, TopicStore topicStore) implements Persister, PartitionMetadataClient {
 
     private @Nullable ShareGroupPartition key(String group, Uuid topic, int partition) {

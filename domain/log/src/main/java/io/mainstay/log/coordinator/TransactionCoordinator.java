@@ -45,7 +45,7 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
 
     /// Writes the marker of a transaction to a partition of a topic.
     public interface MarkerWriter {
-        /// @param transaction its [number][TransactionView#number], or 0
+        /// @param transaction its [number][ProducerTransactionView#number], or 0
         /// @return whether the partition has stored it, or is deleted
         CompletableFuture<Boolean> write(
                 long partition, long transaction, boolean commit, ByteBuffer marker);

@@ -82,7 +82,7 @@ public final class TransactionStateStore {
     }
 
     /// @param groups the data groups with a replica on this node
-    /// @param level the cluster's [FormatLevel]
+    /// @param formatLevel the cluster's [FormatLevel]
     public TransactionStateStore(
             List<RaftGroup> groups,
             TopicStore topicStore,

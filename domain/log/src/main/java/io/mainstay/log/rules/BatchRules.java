@@ -64,7 +64,7 @@ public final class BatchRules {
     /// Checks everything but the records; `null` if it is valid.
     ///
     /// @param batch from its position to its limit
-    /// @param most bytes that its topic allows
+    /// @param maxBytes bytes that its topic allows
     public static @Nullable Rejected validate(ByteBuffer batch, int maxBytes) {
         Rejected framing = validateFraming(batch);
         if (framing != null) {

@@ -38,7 +38,7 @@ public final class TopicRules {
 
     /// Returns what is wrong with a change; `null` if nothing is.
     ///
-    /// @param present the topic of that name, if there is one
+    /// @param current the topic of that name, if there is one
     /// @param legacy whether the cluster may still have nodes of release 0.2.0
     public static @Nullable Rejected validate(
             TopicChange change, @Nullable TopicView current, boolean legacy) {
@@ -56,7 +56,7 @@ public final class TopicRules {
         };
     }
 
-    /// Returns the change with its values in canonical spelling. It must have passed [#refusal].
+    /// Returns the change with its values in canonical spelling. It must have passed [#validate].
     public static TopicChange canonical(TopicChange change) {
         return switch (change) {
             case Create(String name, int partitions, var given) -> {

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /// @param cluster there since the raft groups are served
 record BrokerDirectory(Supplier<Optional<ClusterManager>> cluster, int self) {
 
-    /// See [io.mainstay.log.api.Logs#elsewhere].
+    /// See [io.mainstay.log.api.TopicStore#remoteEndpoints].
     SortedMap<Integer, String> remoteEndpoints(String head) {
         Optional<ClusterManager> joined = cluster.get();
         if (joined.isEmpty()) {

@@ -37,7 +37,8 @@ final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
     private final Runnable onLeadershipGained;
     private volatile int term = NOT_LEADER;
 
-    /// @param gained is told that the group is led here from now on, on the apply thread
+    /// @param onLeadershipGained is told that the group is led here from now on, on the apply
+    ///     thread
     PartitionRaftGroup(RaftGroup group, PartitionsMachine machine, Runnable onLeadershipGained) {
         this.group = group;
         this.machine = machine;
@@ -107,7 +108,7 @@ final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
 
     /// A batch of records: copied once, to where the log takes it from.
     ///
-    /// @param stamped whether its records get the time at which they came
+    /// @param logAppendTime whether its records get the time at which they came
     void append(
             long partition,
             int leaderEpoch,

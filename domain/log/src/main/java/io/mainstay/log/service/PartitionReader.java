@@ -55,7 +55,7 @@ final class PartitionReader {
                 view.start(), view.end(), view.stableEnd(), leaderEpoch, view.bytes());
     }
 
-    /// See [Logs#read].
+    /// See [TopicStore#read].
     void read(PartitionRaftGroup group, TopicStore.ReadRequest read, Consumer<ReadOutcome> done) {
         long offset = read.offset();
         int maxBytes = read.maxBytes();

@@ -40,7 +40,7 @@ final class ProducerAppendHandler {
 
     private static final int MAX_REJECTED_STARTS = 10_000;
 
-    /// The arguments of a [io.mainstay.log.command.LogCommand.CheckedAppend].
+    /// The arguments of a [io.mainstay.log.command.PartitionCommand.CheckedAppend].
     record Checks(long transaction, SequenceCheck sequence) {}
 
     /// Appends a batch to its partition.

@@ -42,7 +42,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 
-/// [ShareGroups] of the partitions that are led here, and the [ShareTable]. Who has which record is in memory; what was settled is in the log before it is answered.
+/// [ShareGroupDelivery] of the partitions that are led here, and the [ShareProgressStore]. Who has
+/// which record is in memory; what was settled is in the log before it is answered.
 final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShareGroupService.class);
@@ -65,9 +66,10 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
     /// Of a raft group with a copy on this node.
     private record Replica(SharesMachine machine, CommandBatcher<Boolean> commands) {}
 
-    /// What the leader knows in one term. Its monitor guards the records, and the order of what is written of them.
+    /// What the leader knows in one term. Its monitor guards the records, and the order of what is
+    /// written of them.
     ///
-    /// @param buries while dead records are on their way to the dead letters
+    /// @param writingDeadLetters while dead records are on their way to the dead letters
     private record LeaderState(int term, int epoch, SharePartitionState records, AtomicBoolean writingDeadLetters) {}
 
     private static final class FailureMapper implements FailureReplyFactory<Boolean> {

@@ -9,9 +9,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Batches as the journal has them. What a batch is called was not known when it was written, so offset and leader epoch are put in on the way out.
+/// Batches as the journal has them. What a batch is called was not known when it was written, so
+/// offset and leader epoch are put in on the way out.
 ///
-/// @param bodies of the first places; there may be fewer than places
+/// @param payloads of the first places; there may be fewer than places
 record StoredBatches(
         PartitionView partition, List<BatchLocation> locations, List<ByteBuffer> payloads, int bytes)
         implements StoredRecords {

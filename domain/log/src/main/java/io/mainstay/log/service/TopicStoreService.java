@@ -54,7 +54,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 
-/// [Logs] over the machines of this node.
+/// [TopicStore] over the machines of this node.
 public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     private static final Duration TICK = Duration.ofSeconds(1);
@@ -94,9 +94,9 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private final CompactionScheduler compaction;
     private final Threads.Handle compactionTask;
 
-    /// Nothing is served before [#begin]. The groups run.
+    /// Nothing is served before [#start]. The groups run.
     ///
-    /// @param elsewhere see [Logs#elsewhere]
+    /// @param remoteEndpoints see [TopicStore#remoteEndpoints]
     /// @param machines of each group of the kind `QUEUES` with a member here, by its id
     TopicStoreService(
             Platform platform,
@@ -149,7 +149,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     /// Begins to follow leadership and topics.
     ///
-    /// @return false if it is not known within `most` who leads what
+    /// @return false if it is not known within `timeout` who leads what
     boolean start(RaftGroup meta, Duration timeout) throws InterruptedException {
         CountDownLatch registered = new CountDownLatch(groups.size() + 1);
         // On the thread that applies: no change of topics is missed, and none comes twice.

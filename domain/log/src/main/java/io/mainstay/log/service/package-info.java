@@ -1,4 +1,4 @@
-/// The log on one node. Start with [LogService].
+/// The log on one node. Start with [TopicStoreService].
 @NullMarked
 package io.mainstay.log.service;
 

@@ -1,7 +1,8 @@
 package io.mainstay.log.share;
 
-/// A record that no member of a share group gets any more and that is not among the group's dead letters yet.
+/// A record that no member of a share group gets any more and that is not among the group's dead
+/// letters yet.
 ///
-/// @param deliveries how often it was given
+/// @param deliveryCount how often it was given
 /// @param rejected by a member; otherwise it was given too often
 public record DeadRecord(long offset, int deliveryCount, boolean rejected) {}

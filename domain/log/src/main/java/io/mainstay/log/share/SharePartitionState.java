@@ -86,8 +86,8 @@ public final class SharePartitionState {
 
     /// What holds for records that are given or returned from now on.
     ///
-    /// @param forMs how long a member has a record
-    /// @param most how often a record is given
+    /// @param lockDurationMs how long a member has a record
+    /// @param max how often a record is given
     /// @param dead whether there are dead letters
     public SharePartitionState configure(int lockDurationMs, int max, boolean dead) {
         lockMs = lockDurationMs;
@@ -98,7 +98,7 @@ public final class SharePartitionState {
 
     /// Where to read; -1: too much is on its way.
     ///
-    /// @param oldest offset that the partition has: older records are gone
+    /// @param logStartOffset offset that the partition has: older records are gone
     public long nextFetchOffset(long logStartOffset) {
         if (logStartOffset > start) {
             inFlight.headMap(logStartOffset).clear();
@@ -116,7 +116,7 @@ public final class SharePartitionState {
 
     /// Gives a member what is free from `from` up to `to`, which is behind the last one.
     ///
-    /// @param givenUp what lies there and is given to nobody, in the order of offsets
+    /// @param aborted what lies there and is given to nobody, in the order of offsets
     public List<AcquiredRange> acquire(
             String member, long from, long to, List<AbortedRange> aborted, int max, long nowMs) {
         List<AcquiredRange> acquired = new ArrayList<>();

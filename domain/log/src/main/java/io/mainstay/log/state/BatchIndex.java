@@ -61,7 +61,7 @@ final class BatchIndex {
         return batches;
     }
 
-    /// @param newestMs of the batch, or when it came if its records have no time
+    /// @param maxTimestampMs of the batch, or when it came if its records have no time
     void add(long baseOffset, BatchHeader header, long address, int batchBytes, long maxTimestampMs) {
         if (count == IndexBlock.MAX_BATCHES) {
             full.add(tailBlock());
@@ -152,9 +152,10 @@ final class BatchIndex {
         }
     }
 
-    /// Batches whose last record lies before `offset` go. A block that is needed in part stays whole, and so does what it says of itself.
+    /// Batches whose last record lies before `offset` go. A block that is needed in part stays
+    /// whole, and so does what it says of itself.
     ///
-    /// @param before the oldest offset until now
+    /// @param oldStart the oldest offset until now
     void truncateBefore(long oldStart, long offset) {
         for (IndexBlock block : blocks()) {
             if (block.firstOffset() >= offset) {
@@ -212,7 +213,7 @@ final class BatchIndex {
         return all;
     }
 
-    /// See [io.mainstay.kernel.group.StateMachine#bodiesNeededFrom].
+    /// See [io.mainstay.kernel.group.StateMachine#payloadsNeededFrom].
     long lowestAddress() {
         return lowestAddress;
     }
@@ -227,7 +228,7 @@ final class BatchIndex {
         return IndexBlock.location(longs, IndexBlock.find(longs, first.count(), start)).address();
     }
 
-    /// See [io.mainstay.kernel.group.StateMachine#bodies].
+    /// See [io.mainstay.kernel.group.StateMachine#forEachPayload].
     void forEachPayload(long start, long from, long to, PayloadSink sink) {
         List<IndexBlock> all = blocks();
         for (int b = 0; b < all.size() && all.get(b).firstAddress() < to; b++) {
@@ -253,7 +254,8 @@ final class BatchIndex {
 
     // --- snapshot ------------------------------------------------------------------------------
 
-    /// @param named whether handles are written, which mean something to this member only; without them the same state has the same bytes everywhere
+    /// @param withHandles whether handles are written, which mean something to this member only;
+    ///     without them the same state has the same bytes everywhere
     void write(SnapshotLongWriter out, boolean withHandles) {
         out.put(bytes);
         out.put(batches);

@@ -135,13 +135,13 @@ final class CompactedPrefix {
         return index.bytes() + index.batches() * overhead;
     }
 
-    /// See [io.mainstay.kernel.group.StateMachine#bodiesNeededFrom].
+    /// See [io.mainstay.kernel.group.StateMachine#payloadsNeededFrom].
     long lowestAddress() {
         return Math.min(
                 batches.lowestAddress(), passOutput == null ? Long.MAX_VALUE : passOutput.lowestAddress());
     }
 
-    /// See [io.mainstay.kernel.group.StateMachine#bodies].
+    /// See [io.mainstay.kernel.group.StateMachine#forEachPayload].
     void forEachPayload(long start, long from, long to, PayloadSink sink) {
         batches.forEachPayload(start, from, to, sink);
         if (passOutput != null) {

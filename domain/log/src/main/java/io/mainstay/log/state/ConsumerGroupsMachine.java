@@ -47,7 +47,7 @@ public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCo
         return ConsumerGroupCommand.decode(version, command);
     }
 
-    /// Answers whether the records were taken, see [ConsumerCommand#base].
+    /// Answers whether the records were taken, see [ConsumerGroupCommand#base].
     @Override
     public Applied<Boolean> apply(long offset, long timeMs, ConsumerGroupCommand command) {
         ConsumerGroupTable table =

@@ -28,7 +28,7 @@ public final class GroupSettingsMachine extends SmallSnapshotMachine<GroupSettin
         return views.getOrDefault(group, Map.of());
     }
 
-    /// Tells `told` of all groups with settings, and then of each that changes. Apply thread.
+    /// Tells `subscriber` of all groups with settings, and then of each that changes. Apply thread.
     public void subscribe(BiConsumer<String, Map<String, String>> subscriber) {
         views.forEach(subscriber);
         listener = subscriber;

@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// The rules of Kafka's transaction protocol, versions 1 and 2 (KIP-890), as pure functions.
 ///
 /// In version 1 an epoch lasts for many transactions. In version 2 each end of a transaction bumps
-/// it, so the producer's retry of that end arrives with the [previous][TransactionView#previous]
-/// epoch. A timeout bumps the epoch in both versions and keeps the previous one, so the same
-/// instance can abort and continue. An initialization by another instance forgets it.
+/// it, so the producer's retry of that end arrives with the
+/// [previous][ProducerTransactionView#previous] epoch. A timeout bumps the epoch in both versions
+/// and keeps the previous one, so the same instance can abort and continue. An initialization by
+/// another instance forgets it.
 final class TransactionTransitions {
 
     /// The last epoch that a producer is given. Markers may carry the next one.

@@ -1,4 +1,5 @@
-/// What the commands do: [TopicsMachine] in `meta`, [LogMachine] in each group that holds partitions.
+/// What the commands do: [TopicsMachine] in `meta`, [PartitionsMachine] in each group that holds
+/// partitions.
 @NullMarked
 package io.mainstay.log.state;
 

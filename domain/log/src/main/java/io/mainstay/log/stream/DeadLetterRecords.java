@@ -39,8 +39,9 @@ public final class DeadLetterRecords {
     /// Makes a batch of the first ones.
     ///
     /// @param dead in the order of their offsets
-    /// @param found the records as they were stored, from the first one on; none: only their headers are written
-    /// @param mostBytes of the batch: a record that is larger comes without its key and value
+    /// @param found the records as they were stored, from the first one on; none: only their
+    ///     headers are written
+    /// @param maxBytes of the batch: a record that is larger comes without its key and value
     public static Batch of(
             Origin origin, List<DeadRecord> dead, StoredRecords found, long timeMs, int maxBytes) {
         Map<Long, Entry> originals = new HashMap<>();

@@ -23,7 +23,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// [TopicRecords] over [Logs]. A topic that an ACL is about is closed to streams, whose readers are not known here.
+/// [TopicRecordAccess] over [TopicStore]. A topic that an ACL is about is closed to streams, whose
+/// readers are not known here.
 public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseable {
 
     private static final String RESTRICTED_MESSAGE =

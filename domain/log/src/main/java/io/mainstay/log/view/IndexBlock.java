@@ -4,16 +4,18 @@ import io.mainstay.kernel.blocks.BlockStore;
 
 import org.jspecify.annotations.Nullable;
 
-/// Batches of a partition that follow each other, in four longs each. Immutable; a full one may lie in a [BlockStore] and not in the heap.
+/// Batches of a partition that follow each other, in four longs each. Immutable; a full one may lie
+/// in a [BlockStore] and not in the heap.
 ///
 /// ```
 /// baseOffset | address | bytes (high half), offset of the last record from the first (low half) | newestMs
 /// ```
 ///
-/// @param firstOffset of its first batch that counts; there may be older ones in front of it, which readers pass over
+/// @param firstOffset of its first batch that counts; there may be older ones in front of it, which
+///     readers pass over
 /// @param endOffset behind its last record
 /// @param firstAddress of its first batch; addresses rise
-/// @param newestMs the highest time of its records
+/// @param maxTimestampMs the highest time of its records
 /// @param bytes of all its batches
 /// @param crc of the longs, which tells states of members apart
 /// @param handle in the store; 0: not there

@@ -76,8 +76,8 @@ public record PartitionView(
         return index < full.length ? full[index] : Objects.requireNonNull(tail);
     }
 
-    /// The batches of one block from the one with `offset` on, up to `endBefore` and `maxBytes`; the first one whatever its size. Reads from the disk unless
-    /// [#isNear].
+    /// The batches of one block from the one with `offset` on, up to `endBefore` and `maxBytes`;
+    /// the first one whatever its size. Reads from the disk unless [#isIndexedInHeap].
     public List<BatchLocation> batches(long offset, long endBefore, int maxBytes) {
         List<BatchLocation> found = new ArrayList<>();
         int index = blockOf(offset);
@@ -107,7 +107,7 @@ public record PartitionView(
         return firstBatchSince(timeMs, start);
     }
 
-    /// As [#since(long)], among the batches that have an offset from `offset` on.
+    /// As [#firstBatchSince(long)], among the batches that have an offset from `offset` on.
     public @Nullable BatchLocation firstBatchSince(long timeMs, long offset) {
         long from = Math.max(start, offset);
         for (int b = 0; b < blockCount(); b++) {
@@ -162,10 +162,11 @@ public record PartitionView(
                 : IndexBlock.location(block.longs(), block.count() - 1);
     }
 
-    /// Where records are cut off that are too old or too much: the offset that is to be the oldest then. May read from the disk.
+    /// Where records are cut off that are too old or too much: the offset that is to be the oldest
+    /// then. May read from the disk.
     ///
-    /// @param keptFromMs older batches go; [Long#MIN_VALUE]: none for its age
-    /// @param keptBytes at least so many stay; negative: all
+    /// @param cutoffMs older batches go; [Long#MIN_VALUE]: none for its age
+    /// @param retentionBytes at least so many stay; negative: all
     public long startAfterRetention(long cutoffMs, long retentionBytes) {
         long left = bytes();
         long newStart = start;

@@ -29,7 +29,7 @@ import java.util.TreeSet;
 ///     which it may retry; [Producer#NONE] if the bump fenced that instance
 /// @param number of the latest transaction, increasing per producer; 0 if it was opened below
 ///     format level 5
-/// @param ending why the latest transaction ended
+/// @param endReason why the latest transaction ended
 /// @param successor replaces `producer` on completion because its epochs are exhausted, or
 ///     [Producer#NONE]
 public record ProducerTransactionView(
@@ -72,7 +72,7 @@ public record ProducerTransactionView(
 
     /// Why a producer that is not the current one of a transactional id is rejected.
     ///
-    /// @param now `null` if the transactional id is unknown
+    /// @param current `null` if the transactional id is unknown
     public static Reason rejection(@Nullable ProducerTransactionView current, Producer producer) {
 
         boolean wasOwner =

@@ -25,7 +25,7 @@ public interface HalfMessageStore {
 
     /// @param id names it in the whole cluster
     /// @param user who publishes
-    /// @param question the queue in which the publisher's group is asked
+    /// @param checkQueue the queue in which the publisher's group is asked
     record PreparedMessage(String id, String vhost, String user, String checkQueue, ComposedMessage message) {}
 
     /// @param done whether it is kept, durably

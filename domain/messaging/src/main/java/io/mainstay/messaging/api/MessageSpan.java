@@ -11,7 +11,7 @@ public interface MessageSpan {
     /// Ends it as an error.
     ///
     /// @param type short and of few kinds, as `NOT_FOUND`
-    /// @param sentence for people
+    /// @param message for people
     void fail(String type, String message);
 
     /// How a step ends that is no error.

@@ -8,7 +8,7 @@ public interface PublishAlarm {
     /// What clients are told, such as `low on disk`.
     String reason();
 
-    /// `changed` runs on any thread after each change.
+    /// `listener` runs on any thread after each change.
     void addListener(Runnable listener);
 
     /// The reason if publishers must wait, otherwise nothing.

@@ -22,9 +22,10 @@ public interface QueueConsumer {
     /// The window that was given with the subscription has room again.
     void onWindowOpened();
 
-    /// As [#windowOpened], before others hear of the room.
+    /// As [#onWindowOpened], before others hear of the room.
     ///
-    /// @param then runs on the event loop when this consumer has taken room for what waits for it, or will not do so at once
+    /// @param then runs on the event loop when this consumer has taken room for what waits for it,
+    ///     or will not do so at once
     void claimWindowCredit(Runnable then);
 
     /// Ends the subscription; what is in hand stays so until it is settled. `done` runs when no delivery comes any more.

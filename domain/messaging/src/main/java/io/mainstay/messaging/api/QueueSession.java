@@ -53,13 +53,14 @@ public interface QueueSession extends AutoCloseable {
         settleFetched(queue, new long[] {sequence}, settlement);
     }
 
-    /// Looks at the next ready messages, in the order in which they would be delivered. Nothing is taken: they are neither held back nor marked nor
-    /// counted, and the queue is not used by it. A message that is gone before it is read, or cannot be read, is left out.
+    /// Looks at the next ready messages, in the order in which they would be delivered. Nothing is
+    /// taken: they are neither held back nor marked nor counted, and the queue is not used by it. A
+    /// message that is gone before it is read, or cannot be read, is left out.
     ///
     /// @param max messages
     /// @param maxBytes of bodies, after which no further message is looked at
     /// @param done told nothing but an empty list if the queue is gone
-    /// @param failed told in its place if the queue is inaccessible
+    /// @param onFailure told in its place if the queue is inaccessible
     void peek(
             QueueView queue,
             int max,
@@ -76,7 +77,7 @@ public interface QueueSession extends AutoCloseable {
     /// Exact numbers, after everything that this session asked of the queue before.
     ///
     /// @param done told [QueueStats#NONE] if the queue is gone
-    /// @param failed told in its place if the queue is inaccessible
+    /// @param onFailure told in its place if the queue is inaccessible
     void inspect(
             QueueView queue, Consumer<QueueStats> done, Consumer<TopologyOutcome.Rejected> onFailure);
 

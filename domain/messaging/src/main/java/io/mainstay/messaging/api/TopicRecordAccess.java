@@ -47,7 +47,8 @@ public interface TopicRecordAccess {
     /// @param done told its offset, or that of the next record to come
     void findOffsetByTime(String topic, int partition, long timeMs, Consumer<Long> done);
 
-    /// Calls `changed` each time when the partition has changed, until the answer is closed. Not for what blocks.
+    /// Calls `listener` each time when the partition has changed, until the answer is closed. Not
+    /// for what blocks.
     AutoCloseable watch(String topic, int partition, Runnable listener);
 
     /// A record.
@@ -64,10 +65,10 @@ public interface TopicRecordAccess {
     record Header(String name, byte @Nullable [] value) {}
 
     /// @param end the offset that the next record gets
-    /// @param readable up to where records are committed
+    /// @param committedEnd up to where records are committed
     record Offsets(long start, long end, long committedEnd, long bytes) {}
 
-    /// @param next where to read on; as it was if there is nothing new
-    /// @param problem empty, or why nothing can be read any more
+    /// @param nextOffset where to read on; as it was if there is nothing new
+    /// @param error empty, or why nothing can be read any more
     record ReadResult(List<Entry> records, long nextOffset, String error) {}
 }

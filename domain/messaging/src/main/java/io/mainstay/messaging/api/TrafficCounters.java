@@ -124,7 +124,7 @@ public final class TrafficCounters {
         return bucket == SIZE_BUCKET_BOUNDS.length ? Double.POSITIVE_INFINITY : SIZE_BUCKET_BOUNDS[bucket];
     }
 
-    /// @param more messages of each class
+    /// @param delta messages of each class
     /// @param bodyBytes of all of them
     public void addSizes(int[] delta, long bodyBytes) {
         for (int i = 0; i < delta.length; i++) {

@@ -4,10 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 
-/// Who published a message, and its number there: a queue that has this one does not take it again. It comes in two headers and is no part of the
-/// message afterwards, so whoever passes a message on does not publish under the name of another.
+/// Who published a message, and its number there: a queue that has this one does not take it again.
+/// It comes in two headers and is no part of the message afterwards, so whoever passes a message on
+/// does not publish under the name of another.
 ///
-/// @param publisher 1 to [#MAX_BYTES] bytes of UTF-8
+/// @param publisher 1 to [#MAX_PUBLISHER_BYTES] bytes of UTF-8
 /// @param sequence 0 and up; different for each message of the publisher
 public record PublishId(String publisher, long sequence) {
 

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// [Clients] of this process. Closes those whose virtual host is deleted, also if there is another one of its name.
+/// [ClientConnections] of this process. Closes those whose virtual host is deleted, also if there
+/// is another one of its name.
 final class ClientConnectionTracker implements ClientConnections {
 
     /// No virtual host has this incarnation.

@@ -17,14 +17,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
-/// A [Topology] whose changes every node shows before they are answered: who declares a queue at one node and tells a client of another one about it finds it there, and what
-/// is published there has a way.
+/// A [Topology] whose changes every node shows before they are answered: who declares a queue at
+/// one node and tells a client of another one about it finds it there, and what is published there
+/// has a way.
 ///
 /// ```
 /// changed, and shown here → all others are asked whether they show it → answered
 /// ```
-/// One round of questions is under way at a time, for all changes that wait. A node that cannot be reached or does not answer within [#PATIENCE_MS] is waited for again once it
-/// has answered. Thread-safe.
+/// One round of questions is under way at a time, for all changes that wait. A node that cannot be
+/// reached or does not answer within [#TIMEOUT_MS] is waited for again once it has answered.
+/// Thread-safe.
 final class ClusterWideTopology implements Topology {
 
     /// A node that hangs holds up changes for so long, once.
@@ -57,7 +59,7 @@ final class ClusterWideTopology implements Topology {
     /// Nodes that did not answer the last time.
     private final Set<Integer> unresponsive = ConcurrentHashMap.newKeySet();
 
-    /// Changes that wait, by revision. Guarded by itself, as `asking`.
+    /// Changes that wait, by revision. Guarded by itself, as `roundInFlight`.
     private final TreeMap<Long, List<Runnable>> pendingChanges = new TreeMap<>();
 
     private boolean roundInFlight;
@@ -65,14 +67,15 @@ final class ClusterWideTopology implements Topology {
     /// What all others show.
     private volatile long clusterRevision = -1;
 
-    /// Nodes that wait for what this one does not show yet, by revision. Guarded by itself, as `here`.
+    /// Nodes that wait for what this one does not show yet, by revision. Guarded by itself, as
+    /// `localRevision`.
     private final TreeMap<Long, List<Runnable>> peerWaiters = new TreeMap<>();
 
     /// What this node shows.
     private long localRevision;
 
-    /// @param served the topology as this node applies it
-    /// @param reached whether a node can be
+    /// @param local the topology as this node applies it
+    /// @param reachable whether a node can be
     ClusterWideTopology(Topology local, PeerRpc rpc, IntPredicate reachable) {
         this.local = local;
         this.rpc = rpc;

@@ -61,7 +61,8 @@ record ConnectionPage(List<ConnectionSnapshot> clients, boolean more) {
     /// One connection at one moment.
     record ConnectionSnapshot(String id, ConnectionInfo info, List<ChannelInfo> channels) {}
 
-    /// The next ones behind an id, [#MOST] at most; what has no room in an answer is left for the next one when it is written.
+    /// The next ones behind an id, [#MAX_CONNECTIONS] at most; what has no room in an answer is
+    /// left for the next one when it is written.
     static ConnectionPage after(String id, Iterable<ClientConnection> all) {
         TreeMap<String, ClientConnection> next = new TreeMap<>();
         boolean more = false;

@@ -18,8 +18,8 @@ final class HostedQueueGroups {
 
     /// The ways into a raft group.
     ///
-    /// @param ingress what this node writes because it leads the group
-    /// @param clients what those write who use it directly
+    /// @param leaderIngress what this node writes because it leads the group
+    /// @param clientIngress what those write who use it directly
     record HostedQueueGroup(
             RaftGroup group,
             QueueIngress leaderIngress,

@@ -47,7 +47,7 @@ final class MessageCountAccumulator {
     }
 
     /// @param type of the queue
-    /// @param before what the queue said last
+    /// @param previous what the queue said last
     void add(QueueView.Type type, QueueStats current, QueueStats previous) {
         Sums totals = Objects.requireNonNull(sums.get(type));
         add(totals.published, current.published(), previous.published());

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 ///
 /// @param self this node
 /// @param all this node, too
-/// @param reached whether another one can be
-/// @param names what people call a node
+/// @param reachable whether another one can be
+/// @param nodeNames what people call a node
 record MessagingClusterView(
         int self, Supplier<Set<Integer>> all, IntPredicate reachable, IntFunction<String> nodeNames) {
 
@@ -24,7 +24,7 @@ record MessagingClusterView(
         return all.get().size() <= 1;
     }
 
-    /// @param copies nodes that have one
+    /// @param replicas nodes that have one
     QueuePlacement placement(List<Integer> replicas, int leader) {
         List<Integer> online =
                 replicas.stream().filter(node -> node == self || reachable.test(node)).toList();

@@ -72,7 +72,8 @@ import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
-/// [Messaging] over the raft groups: a machine, an [Ingress] and a [Dispatcher] for each that holds queues.
+/// [Messaging] over the raft groups: a machine, an [QueueIngress] and a [QueueDispatcher] for each
+/// that holds queues.
 public final class MessagingService
         implements Messaging, DispatcherContext, QueueGroupAccess, AutoCloseable {
 
@@ -103,7 +104,8 @@ public final class MessagingService
 
     private final HostedQueueGroups hosted = new HostedQueueGroups();
 
-    /// Raft groups whose [clients][HostedQueues.Door#clients] write through whoever leads them.
+    /// Raft groups whose [clients][HostedQueueGroups.HostedQueueGroup#clientIngress] write through
+    /// whoever leads them.
     private final Set<Integer> forwardingGroups = ConcurrentHashMap.newKeySet();
 
     private final Map<Long, QueueStats> stats = new ConcurrentHashMap<>();
@@ -139,8 +141,9 @@ public final class MessagingService
         this(platform, consumerTimeout, null);
     }
 
-    /// @param consumerTimeout how long a consumer may keep a delivery unsettled, for queues that do not say so themselves; zero: for ever
-    /// @param traces `null`: nothing is traced
+    /// @param consumerTimeout how long a consumer may keep a delivery unsettled, for queues that do
+    ///     not say so themselves; zero: for ever
+    /// @param tracer `null`: nothing is traced
     public MessagingService(
             Platform platform, Duration consumerTimeout, @Nullable MessageSpanFactory tracer) {
         this.platform = platform;
@@ -168,10 +171,13 @@ public final class MessagingService
         return machine;
     }
 
-    /// Begins to serve, after every group is served and what earlier lives left is applied. Groups are led here from then on, or not: leadership comes and goes.
+    /// Begins to serve, after every group is served and what earlier lives left is applied. Groups
+    /// are led here from then on, or not: leadership comes and goes.
     ///
-    /// @param onTopology registers who is told of each new view on the apply thread, before and after readers see it
-    /// @return false if the queues of groups that are led here could not be taken over within `most`
+    /// @param registerWatcher registers who is told of each new view on the apply thread, before
+    ///     and after readers see it
+    /// @return false if the queues of groups that are led here could not be taken over within
+    ///     `timeout`
     public boolean start(
             RaftGroups all,
             Topology localTopology,
@@ -205,14 +211,15 @@ public final class MessagingService
         return ready.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /// Reaches queues that lie with other nodes from here on, and serves those that ask for this node's. Before the start.
+    /// Reaches queues that lie with other nodes from here on, and serves those that ask for this
+    /// node's. Before the start.
     ///
     /// @param kind of calls that are messaging's alone
     /// @param nodes raft ids of all nodes
     /// @param self raft id of this one
-    /// @param reached whether a node can be
-    /// @param named what people call a node
-    /// @param patience how long clients wait for a queue that nobody leads
+    /// @param reachable whether a node can be
+    /// @param nodeNames what people call a node
+    /// @param timeout how long clients wait for a queue that nobody leads
     void connectToPeers(
             PeerCalls calls,
             CallKind kind,
@@ -265,7 +272,7 @@ public final class MessagingService
 
     /// Deletes queues whose only copy was on a node that does not come back.
     ///
-    /// @param removed raft ids of those nodes
+    /// @param removedNodes raft ids of those nodes
     void startOrphanedQueueCleanup(Supplier<Set<Integer>> removedNodes) {
         OrphanedQueueCleanup cleanup = new OrphanedQueueCleanup(removedNodes, this::topologyView, this::deleteQueue);
         orphanTicker = platform.threads().every("mainstay-lost-queues", ORPHAN_CHECK_INTERVAL, cleanup::deleteOrphanedQueues);

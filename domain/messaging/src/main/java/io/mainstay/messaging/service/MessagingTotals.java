@@ -15,9 +15,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/// Figures over all queues, and rates. What a queue counted stays in the totals after it is gone, so that they never fall. Thread-safe.
+/// Figures over all queues, and rates. What a queue counted stays in the totals after it is gone,
+/// so that they never fall. Thread-safe.
 ///
-/// Rates are those of the last five to ten seconds, whoever asks, as long as [#now] is called every five seconds: the node does so.
+/// Rates are those of the last five to ten seconds, whoever asks, as long as [#totals] is called
+/// every five seconds: the node does so.
 public final class MessagingTotals {
 
     /// How old a sample is at least that rates begin at.
@@ -87,7 +89,7 @@ public final class MessagingTotals {
         return current;
     }
 
-    /// As [#now], but some seconds old where somebody has asked so lately: one read.
+    /// As [#totals], but some seconds old where somebody has asked so lately: one read.
     public Totals recent() {
         Sample latest = newer;
         return latest != null && clock.nanoTime() - latest.nanos() < 2 * SAMPLE_INTERVAL_NANOS
@@ -113,7 +115,7 @@ public final class MessagingTotals {
 
     /// Change of what heads count for each second, in thousandths.
     ///
-    /// @param now what [Traffic#of] tells
+    /// @param current what [TrafficCounters#get] tells
     public double rate(TrafficCounters.Counter count, long current) {
         Sample baseline = older;
         return baseline == null
@@ -123,7 +125,7 @@ public final class MessagingTotals {
 
     /// Change of a figure of one queue for each second, in thousandths.
     ///
-    /// @param now what [Messaging#stats] tells of it
+    /// @param current what [Messaging#stats] tells of it
     public double rate(QueueView queue, QueueStats current, ToLongFunction<QueueStats> metric) {
         Sample baseline = older;
         if (baseline == null) {

@@ -26,7 +26,7 @@ final class OrphanedQueueCleanup {
     /// Nodes whose queues are gone.
     private volatile Set<Integer> cleanedNodes = Set.of();
 
-    /// @param removed raft ids of nodes that do not come back
+    /// @param removedNodes raft ids of nodes that do not come back
     OrphanedQueueCleanup(
             Supplier<Set<Integer>> removedNodes,
             Supplier<TopologyView> topology,

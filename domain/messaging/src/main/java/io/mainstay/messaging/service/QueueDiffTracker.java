@@ -21,7 +21,7 @@ public final class QueueDiffTracker {
     /// What differs, by group.
     ///
     /// @param changed queues that are new or have other properties
-    /// @param gone ids
+    /// @param deletedIds ids
     public record QueueDiff(List<QueueView> changed, List<Long> deletedIds) {}
 
     /// Takes the view over and returns what is otherwise than before. What did not change costs nothing, however many queues there are.

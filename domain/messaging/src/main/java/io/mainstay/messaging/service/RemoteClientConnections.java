@@ -48,9 +48,9 @@ final class RemoteClientConnections {
     private final IntPredicate reachable;
     private final IntFunction<String> nodeNames;
 
-    /// @param own clients of this node, of which others may ask
-    /// @param reached whether a node can be
-    /// @param names of nodes
+    /// @param local clients of this node, of which others may ask
+    /// @param reachable whether a node can be
+    /// @param nodeNames of nodes
     RemoteClientConnections(PeerRpc rpc, ClientConnections local, IntPredicate reachable, IntFunction<String> nodeNames) {
         this.rpc = rpc;
         this.reachable = reachable;

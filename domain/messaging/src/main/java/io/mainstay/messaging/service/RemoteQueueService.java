@@ -44,9 +44,9 @@ final class RemoteQueueService implements AutoCloseable {
 
     /// @param self raft id of this node
     /// @param kind of calls that are messaging's alone
-    /// @param own what this node has
+    /// @param localQueues what this node has
     /// @param nodes raft ids of all whose clients may use queues that are led here
-    /// @param patience how long clients wait for a queue that nobody leads
+    /// @param timeout how long clients wait for a queue that nobody leads
     RemoteQueueService(
             int self,
             PeerCalls calls,
@@ -96,8 +96,8 @@ final class RemoteQueueService implements AutoCloseable {
 
     /// As above, for a raft group that only this node can lead, until others can.
     ///
-    /// @param here the connection's session at this node
-    /// @param alone whether there is no other node
+    /// @param localSession the connection's session at this node
+    /// @param isSingleNode whether there is no other node
     LeaderSession openLeaderSession(int group, LocalQueueSession localSession, Executor executor, BooleanSupplier isSingleNode) {
         return remoteSessions.session(group, localSession, executor, isSingleNode);
     }
@@ -111,7 +111,7 @@ final class RemoteQueueService implements AutoCloseable {
         return ingresses.computeIfAbsent(group, id -> new QueueIngress(remoteSessions.log(id), buffers, uploads));
     }
 
-    /// See [io.mainstay.messaging.queue.leader.DispatcherPort#awaitClaims].
+    /// See [io.mainstay.messaging.queue.leader.DispatcherContext#awaitUnackedRecovery].
     ///
     /// @param term in which this node leads the group
     boolean awaitUnackedRecovery(int group, int term, Runnable then) {

@@ -24,8 +24,8 @@ final class RemoteQueueStatsCache {
     /// By node; each replaced as a whole.
     private final Map<Integer, Map<Long, QueueStats>> byNode = new ConcurrentHashMap<>();
 
-    /// @param kind which numbers
-    /// @param own what this node tells of them, by id
+    /// @param rpcType which numbers
+    /// @param localStats what this node tells of them, by id
     RemoteQueueStatsCache(
             PeerRpc rpc,
             RpcMethod<Long, QueueStatsPage> rpcType,

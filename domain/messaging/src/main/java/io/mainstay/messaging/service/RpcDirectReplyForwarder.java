@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// [FarReplies] as questions, which arrive in their order: a large reply goes in pieces.
+/// [DirectReplyForwarder] as questions, which arrive in their order: a large reply goes in pieces.
 final class RpcDirectReplyForwarder implements DirectReplyForwarder {
 
     private static final int CHUNK_BYTES = 512 << 10;
@@ -96,7 +96,7 @@ final class RpcDirectReplyForwarder implements DirectReplyForwarder {
                 }
             };
 
-    /// @param random where numbers of this process begin
+    /// @param idSeed where numbers of this process begin
     RpcDirectReplyForwarder(PeerRpc rpc, long idSeed) {
         this.rpc = rpc;
         this.lastReplyId = new AtomicLong(idSeed >>> 2);

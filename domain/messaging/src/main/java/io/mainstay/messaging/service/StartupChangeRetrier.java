@@ -24,8 +24,9 @@ final class StartupChangeRetrier {
 
     /// Returns when it is done.
     ///
-    /// @param most how long it is tried while all nodes answer
-    /// @param othersAway whether some do not: they are waited for as long as it takes, since a start anew would not find more of them
+    /// @param timeout how long it is tried while all nodes answer
+    /// @param peersUnreachable whether some do not: they are waited for as long as it takes, since
+    ///     a start anew would not find more of them
     /// @throws IOException with a sentence for people
     static void applyWithRetry(
             Supplier<CompletableFuture<TopologyOutcome>> change,

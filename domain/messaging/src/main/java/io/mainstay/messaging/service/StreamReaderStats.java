@@ -20,7 +20,7 @@ final class StreamReaderStats {
 
     /// Knows those of other nodes from here on, and tells them its own.
     ///
-    /// @return to be [refreshed][FarFigures#refresh] every some seconds
+    /// @return to be [refreshed][RemoteQueueStatsCache#refresh] every some seconds
     RemoteQueueStatsCache startClusterSync(PeerRpc rpc) {
         RemoteQueueStatsCache remote = new RemoteQueueStatsCache(rpc, QueueStatsPage.REPLICA_READER_STATS, () -> new TreeMap<>(localStats));
         remoteStats = remote;
@@ -38,7 +38,7 @@ final class StreamReaderStats {
         localStats.remove(stream);
     }
 
-    /// @param led numbers of the stream as its leader has them
+    /// @param leaderStats numbers of the stream as its leader has them
     QueueStats addTo(long stream, QueueStats leaderStats) {
         QueueStats sum = add(leaderStats, localStats.get(stream));
         RemoteQueueStatsCache remote = remoteStats;

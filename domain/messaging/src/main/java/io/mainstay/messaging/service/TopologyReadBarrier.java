@@ -33,7 +33,7 @@ final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCo
     /// A read failed, as `meta` has no leader.
     private volatile boolean retryRead;
 
-    /// @param served told of leadership when the topology is known
+    /// @param delegate told of leadership when the topology is known
     TopologyReadBarrier(RaftGroup meta, RaftGroup group, RaftGroup.LeadershipListener delegate) {
         this.meta = meta;
         this.group = group;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A stream that shows a topic.
 ///
-/// @param partition [#ALL], or the only one that it shows
+/// @param partition [#ALL_PARTITIONS], or the only one that it shows
 record TopicBackedStream(QueueView stream, String topic, int partition) {
 
     static final int ALL_PARTITIONS = -1;

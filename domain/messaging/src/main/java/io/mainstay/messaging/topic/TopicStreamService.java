@@ -24,7 +24,8 @@ public final class TopicStreamService {
         this.clock = clock;
     }
 
-    /// @param log gives `null` until the log has started: nothing can be published to topics before
+    /// @param access gives `null` until the log has started: nothing can be published to topics
+    ///     before
     public void setRecordAccess(Supplier<@Nullable TopicRecordAccess> access) {
         records = access;
     }

@@ -23,7 +23,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// A [QueueSession] that brings to topics, and gets from them, what concerns a [TopicStream]; everything else goes to the session below it. Event loop only.
+/// A [QueueSession] that brings to topics, and gets from them, what concerns a [TopicBackedStream];
+/// everything else goes to the session below it. Event loop only.
 final class TopicStreamSession implements QueueSession {
 
     private final QueueSession delegate;

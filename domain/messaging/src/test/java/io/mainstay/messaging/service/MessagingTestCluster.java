@@ -17,7 +17,7 @@ final class MessagingTestCluster implements AutoCloseable {
 
     private final List<MessagingTestNode> nodes = new ArrayList<>();
 
-    /// Starts them. Only the first one has the queues, until [#letAllVote].
+    /// Starts them. Only the first one has the queues, until [#promoteAllToVoters].
     MessagingTestCluster(Path directory) throws Exception {
         nodes.add(new MessagingTestNode(1, directory, null));
         nodes.add(new MessagingTestNode(2, directory, nodes.getFirst()));

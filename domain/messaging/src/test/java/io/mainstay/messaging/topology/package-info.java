@@ -1,4 +1,4 @@
-/// Tests of the topology share [Machines].
+/// Tests of the topology share [TopologyFixture].
 @NullMarked
 package io.mainstay.messaging.topology;
 

@@ -11,7 +11,7 @@ public sealed interface ChangeOutcome {
 
     /// Certainly did not happen.
     ///
-    /// @param why a sentence that says what was refused, the value, and what is allowed
+    /// @param message a sentence that says what was refused, the value, and what is allowed
     record Rejected(Reason reason, String message) implements ChangeOutcome {}
 
     /// May or may not have happened. Every change of the registry may be tried again: it is idempotent.

@@ -27,7 +27,7 @@ public record ClientOrigin(String address, LeaseHolder holder) {
                 : new ClientOrigin(address, new LeaseHolder(node, holder.session()));
     }
 
-    /// Whether this is `speaker` as heard by `node`.
+    /// Whether this is `other` as heard by `node`.
     public boolean matches(ClientOrigin other, int node) {
         return holder.node() == node
                 && holder.session().equals(other.holder.session())

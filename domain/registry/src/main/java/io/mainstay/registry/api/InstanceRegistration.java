@@ -5,9 +5,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What a client sends to register an instance; fields as in [Instance].
+/// What a client sends to register an instance; fields as in [RegisteredInstance].
 ///
-/// @param override kept only if the registry holds none for this instance (Eureka clients send theirs back)
+/// @param override kept only if the registry holds none for this instance (Eureka clients send
+///     theirs back)
 public record InstanceRegistration(
         InstanceKey key,
         String holder,

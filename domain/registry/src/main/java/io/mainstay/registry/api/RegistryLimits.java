@@ -73,19 +73,19 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
         return error != null ? error : validate("attributes", r.attributes());
     }
 
-    /// As [#objection(Registration)], for a weight.
+    /// As [#validate(Registration)], for a weight.
     public static @Nullable String validateWeight(int weight) {
         return validateRange("weight", weight, 0, 10_000);
     }
 
-    /// As [#objection(Registration)], for a name.
+    /// As [#validate(Registration)], for a name.
     public static @Nullable String validate(InstanceKey key) {
         String error = validateString("namespace", key.namespace(), MAX_NAME_CHARS, true);
         error = error != null ? error : validateString("service name", key.service(), MAX_NAME_CHARS, true);
         return error != null ? error : validateString("instance id", key.instanceId(), MAX_ID_CHARS, true);
     }
 
-    /// As [#objection(Registration)], for a map that goes by `what`.
+    /// As [#validate(Registration)], for a map that goes by `field`.
     public static @Nullable String validate(String field, SortedMap<String, String> entries) {
         if (entries.size() > MAX_METADATA_KEYS) {
             return "The %s have %d keys; at most %d are allowed."
@@ -104,7 +104,7 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
                         .formatted(field, bytes, MAX_METADATA_BYTES);
     }
 
-    /// As [#objection(Registration)], for what a subscriber selects by.
+    /// As [#validate(Registration)], for what a subscriber selects by.
     public static @Nullable String validateSelector(
             List<String> zones, SortedMap<String, String> labels) {
         String error = validateRange("number of zones", zones.size(), 0, MAX_SELECTOR_NAMES);

@@ -21,7 +21,8 @@ public interface ServiceRegistry {
 
     void cancel(InstanceKey key, Consumer<ChangeOutcome> done);
 
-    /// Sets an operator's status; see [Instance#status()]. Changes nothing if that is the status already.
+    /// Sets an operator's status; see [RegisteredInstance#status()]. Changes nothing if that is the
+    /// status already.
     void override(InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done);
 
     /// Removes the override; the owner's status becomes `declared`. Changes nothing where there is no override.
@@ -29,7 +30,7 @@ public interface ServiceRegistry {
 
     /// Sets an operator's weight, which stays when the owner registers again.
     ///
-    /// @param weight 0 to 10,000; [#OWN_WEIGHT] gives the say back to the owner
+    /// @param weight 0 to 10,000; [#OWNER_WEIGHT] gives the say back to the owner
     void overrideWeight(InstanceKey key, int weight, Consumer<ChangeOutcome> done);
 
     int OWNER_WEIGHT = -1;

@@ -1,4 +1,4 @@
-/// What heads see of the registry. Start with [Registry].
+/// What heads see of the registry. Start with [ServiceRegistry].
 @NullMarked
 package io.mainstay.registry.api;
 

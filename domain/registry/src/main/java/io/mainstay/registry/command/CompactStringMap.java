@@ -23,7 +23,8 @@ final class CompactStringMap extends AbstractMap<String, String> implements Sort
         this.keysAndValues = keysAndValues;
     }
 
-    /// @param texts keys and values in turn; the map's own from here on. Of equal keys the last counts.
+    /// @param keysAndValues keys and values in turn; the map's own from here on. Of equal keys the
+    ///     last counts.
     static SortedMap<String, String> of(String[] keysAndValues) {
         for (int index = 2; index < keysAndValues.length; index += 2) {
             if (keysAndValues[index - 2].compareTo(keysAndValues[index]) >= 0) {

@@ -24,7 +24,7 @@ public sealed interface RegistryCommand {
 
     record ClearOverride(InstanceKey key, ServiceInstanceStatus declared) implements RegistryCommand {}
 
-    /// @param weight an operator's, or [io.mainstay.registry.api.Registry#OWN_WEIGHT]
+    /// @param weight an operator's, or [io.mainstay.registry.api.ServiceRegistry#OWNER_WEIGHT]
     record OverrideWeight(InstanceKey key, int weight) implements RegistryCommand {}
 
     record PutMetadata(InstanceKey key, SortedMap<String, String> entries)

@@ -15,15 +15,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/// Who is alive: leases and the present moment in, evictions and held instances out. No clock, no I/O; one thread at a time.
+/// Who is alive: leases and the present moment in, evictions and held instances out. No clock, no
+/// I/O; one thread at a time.
 ///
-/// - A lease ends exactly its duration after the last beat, plus credit for the time in which this server did not listen.
-/// - Silence of one is death. Silence of many at the same time is taken for a fault between them and us, and their evictions are
-///   held: by the rule of the service or of the whole ([ProtectionConfig]).
-/// - Silence of a machine is death again: where few hosts are silent and others were heard since, the network is well ([MachineDeaths]).
-/// - What is held is asked by a [Probe]: refused means dead. Otherwise it ends when beats come back or after a bound of time.
+/// - A lease ends exactly its duration after the last beat, plus credit for the time in which this
+///   server did not listen.
+/// - Silence of one is death. Silence of many at the same time is taken for a fault between them
+///   and us, and their evictions are held: by the rule of the service or of the whole
+///   ([ProtectionConfig]).
+/// - Silence of a machine is death again: where few hosts are silent and others were heard since,
+///   the network is well ([HostFailureDetector]).
+/// - What is held is asked by a [InstanceProbe]: refused means dead. Otherwise it ends when beats
+///   come back or after a bound of time.
 /// - What is dead leaves with its lease, however many there are.
-/// - In a cluster each node judges the leases of the raft groups that it leads, by what [OtherNodes] heard, and protection by the sum of all.
+/// - In a cluster each node judges the leases of the raft groups that it leads, by what
+///   [PeerHeartbeatTracker] heard, and protection by the sum of all.
 ///
 /// All times are monotonic nanoseconds.
 public final class EvictionDecider {
@@ -35,13 +41,15 @@ public final class EvictionDecider {
     /// A tick that is later than this means that the server stood still.
     public static final long STALL_THRESHOLD_MS = 200;
 
-    /// @param evictions slots that take no beat any more: propose them, or give [LeaseSlot#grace] back
-    /// @param probes slots to ask; answer with [#probed]
+    /// @param evictions slots that take no beat any more: propose them, or give
+    ///     [LeaseSlot#restartLease] back
+    /// @param probes slots to ask; answer with [#onProbeResult]
     /// @param scopes the rule over all (name `*`) first, then tripped services by name
-    /// @param deadHosts machines that died, as [Hosts] names them
-    /// @param goneNodes nodes of the cluster that are not heard any more, by raft id
-    /// @param own what the leases of this node add to the counts of all
-    /// @param hosts what these leases say of machines, for the other nodes; only while evictions may be held somewhere
+    /// @param deadHosts machines that died, as [InstanceHostResolver] names them
+    /// @param lostNodes nodes of the cluster that are not heard any more, by raft id
+    /// @param localCounts what the leases of this node add to the counts of all
+    /// @param hosts what these leases say of machines, for the other nodes; only while evictions
+    ///     may be held somewhere
     public record Decision(
             List<LeaseSlot> evictions,
             List<LeaseSlot> probes,
@@ -146,9 +154,9 @@ public final class EvictionDecider {
 
     private record Actions(List<LeaseSlot> evictions, List<LeaseSlot> probes, List<Scope> scopes) {}
 
-    /// @param own of the leases here
+    /// @param localCounts of the leases here
     /// @param all with those of the other nodes
-    /// @param ends whether a lease ended here of somebody who is not known to be dead
+    /// @param hasNewExpiry whether a lease ended here of somebody who is not known to be dead
     private record Counts(LeaseCounts localCounts, LeaseCounts all, boolean hasNewExpiry) {
 
         int expected() {

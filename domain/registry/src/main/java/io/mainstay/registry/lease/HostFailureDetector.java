@@ -9,10 +9,12 @@ import java.util.stream.Collectors;
 
 /// Tells the death of a machine from a fault of the network, by who was heard since.
 ///
-/// A network that fails between them and us takes many hosts at a time, and a beat that was sent after that does not arrive. So silence is taken for
-/// death where few hosts are silent, and at least [#WITNESSES] others were heard *after* the silent ones had missed a beat: what carried those beats
-/// would have carried theirs. Few is one host, or the share of all hosts that is no mass loss of instances either. A host that had missed its beats before others were
-/// heard last did not fall silent with them: each such moment is judged for itself.
+/// A network that fails between them and us takes many hosts at a time, and a beat that was sent
+/// after that does not arrive. So silence is taken for death where few hosts are silent, and at
+/// least [#MIN_WITNESSES] others were heard *after* the silent ones had missed a beat: what carried
+/// those beats would have carried theirs. Few is one host, or the share of all hosts that is no
+/// mass loss of instances either. A host that had missed its beats before others were heard last
+/// did not fall silent with them: each such moment is judged for itself.
 public final class HostFailureDetector {
 
     /// Other hosts that must have been heard since.
@@ -51,8 +53,9 @@ public final class HostFailureDetector {
         return dead;
     }
 
-    /// @param struck hosts that may have fallen silent at the same moment
-    /// @param heardNanos when the first of them was heard last: who was lost before that has a story of its own
+    /// @param candidates hosts that may have fallen silent at the same moment
+    /// @param lastHeartbeatNanos when the first of them was heard last: who was lost before that
+    ///     has a story of its own
     private static boolean failedTogether(
             List<HostLiveness> candidates, long lastHeartbeatNanos, Collection<HostLiveness> hosts, int maxFailures) {
         long missed = candidates.stream().mapToLong(HostLiveness::missedNanos).max().orElse(0);

@@ -2,11 +2,12 @@ package io.mainstay.registry.lease;
 
 /// What is known of one host when many instances are silent. Times are monotonic nanoseconds.
 ///
-/// @param host see [Hosts]
-/// @param silent instances on it that are silent
-/// @param missedNanos when the last of these had missed a beat for certain; if there are none, the last of those that are late; meaningful if there are any
+/// @param host see [InstanceHostResolver]
+/// @param missing instances on it that are silent
+/// @param missedNanos when the last of these had missed a beat for certain; if there are none, the
+///     last of those that are late; meaningful if there are any
 /// @param late whether any instance on it has missed a beat
-/// @param lastBeatNanos the last beat of anybody on it
+/// @param lastHeartbeatNanos the last beat of anybody on it
 public record HostLiveness(
         String host, int missing, long missedNanos, boolean late, long lastHeartbeatNanos) {
 

@@ -11,10 +11,12 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Set;
 
-/// The lease of one registration. Beats come from any thread; all else belongs to the thread of the [LeaseDecider].
+/// The lease of one registration. Beats come from any thread; all else belongs to the thread of the
+/// [EvictionDecider].
 ///
-/// `lastBeat` is monotonic nanoseconds, or [#EVICTING] from the moment an eviction is proposed: the change from one to the
-/// other is atomic, so a beat either comes before (and the eviction does not happen) or is told to register again.
+/// `lastBeat` is monotonic nanoseconds, or [#EVICTING] from the moment an eviction is proposed: the
+/// change from one to the other is atomic, so a beat either comes before (and the eviction does not
+/// happen) or is told to register again.
 public final class LeaseSlot {
     /// Key of the metadata that names the machine an instance runs on, where addresses do not tell.
     public static final String MACHINE_METADATA_KEY = "mainstay.machine";
@@ -195,7 +197,7 @@ public final class LeaseSlot {
                 && !(movedFrom != 0 && nowNanos - dueNanos(movedAt) < 0);
     }
 
-    /// Whether other nodes are to be told of a beat for the first time since [#told].
+    /// Whether other nodes are to be told of a beat for the first time since [#takeForForwarding].
     public boolean markForForwarding() {
         if (forwardPending) {
             return false;
@@ -235,7 +237,7 @@ public final class LeaseSlot {
         return declaredAddress;
     }
 
-    /// When the beat after `beatNanos` was due at the latest.
+    /// When the beat after `heartbeatNanos` was due at the latest.
     long dueNanos(long heartbeatNanos) {
         return heartbeatNanos + intervalNanos + intervalNanos / 2;
     }
@@ -262,7 +264,7 @@ public final class LeaseSlot {
         return durationNanos / NANOS - ageMs(nowNanos);
     }
 
-    /// What one look at a slot says; `lastBeat` is the beat that it is about.
+    /// What one look at a slot says; `lastHeartbeat` is the beat that it is about.
     record State(long lastHeartbeat, boolean expired, boolean missing) {}
 
     /// Null if an eviction is under way.
@@ -296,7 +298,8 @@ public final class LeaseSlot {
         return LAST_HEARTBEAT.compareAndSet(this, seenHeartbeat, EVICTING);
     }
 
-    /// A whole new lease after the server was away for `awayNanos`, with credit for those who backed off meanwhile.
+    /// A whole new lease after the server was away for `outageNanos`, with credit for those who
+    /// backed off meanwhile.
     public void restartLeaseAfterOutage(long outageNanos, long nowNanos) {
         restartLease(nowNanos);
         stallCreditNanos = 0;

@@ -10,24 +10,27 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// What the [LeaseDecider] knows of the other nodes that pass beats on. No clock; one thread. Times are monotonic nanoseconds of this node.
+/// What the [EvictionDecider] knows of the other nodes that pass beats on. No clock; one thread.
+/// Times are monotonic nanoseconds of this node.
 ///
-/// - An instance is judged by the last complete word of the node that hears it, so a slow link or a long way ends no lease.
-/// - A node that says nothing for [#GONE_MS] is gone: what beat through it gets a whole lease from that moment, with credit for clients that back off, and is
-///   judged by this node's time until somebody hears it again.
+/// - An instance is judged by the last complete word of the node that hears it, so a slow link or a
+///   long way ends no lease.
+/// - A node that says nothing for [#PEER_TIMEOUT_MS] is gone: what beat through it gets a whole
+///   lease from that moment, with credit for clients that back off, and is judged by this node's
+///   time until somebody hears it again.
 /// - A node that stood still says so; its clients could not beat meanwhile.
 public final class PeerHeartbeatTracker {
     private static final long NANOS = 1_000_000L;
 
-    /// Nodes that know an instance speak every [LeaseDecider#TICK_MS], others twice a second.
+    /// Nodes that know an instance speak every [EvictionDecider#TICK_MS], others twice a second.
     public static final long PEER_TIMEOUT_MS = 2_000;
 
     private final TreeMap<Integer, PeerState> peers = new TreeMap<>();
     private final TreeMap<Integer, PeerClockConverter> clocks = new TreeMap<>();
 
-    /// @param at its last word
+    /// @param lastBatchAt its last word
     /// @param completeAt its last word that left no beat behind
-    /// @param complete how many such words there were
+    /// @param completeBatches how many such words there were
     private record PeerState(
             long lastBatchAt, long completeAt, long completeBatches, LeaseCounts counts, List<HostLiveness> hosts) {}
 
@@ -60,15 +63,16 @@ public final class PeerHeartbeatTracker {
                         : new PeerState(now, before.completeAt(), before.completeBatches(), counts, hosts));
     }
 
-    /// How much each node has said, for [#haveAnsweredSince].
+    /// How much each node has said, for [#haveReportedSince].
     SortedMap<Integer, Long> batchCounts() {
         TreeMap<Integer, Long> batchCounts = new TreeMap<>();
         peers.forEach((node, peer) -> batchCounts.put(node, peer.completeBatches()));
         return batchCounts;
     }
 
-    /// Whether everybody told all that he had heard when `marks` were taken. The first word after it may have been under way; the next one began when that was
-    /// answered. Who is gone is not waited for.
+    /// Whether everybody told all that he had heard when `batchCounts` were taken. The first word
+    /// after it may have been under way; the next one began when that was answered. Who is gone is
+    /// not waited for.
     boolean haveReportedSince(SortedMap<Integer, Long> batchCounts) {
         return batchCounts.entrySet().stream()
                 .allMatch(

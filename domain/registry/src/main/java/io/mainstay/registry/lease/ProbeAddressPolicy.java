@@ -5,19 +5,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Which address this node may open a connection to when it asks whether a silent instance is there. What an instance says of itself is a
-/// stranger's word: it may name any machine, and a port of it.
+/// Which address this node may open a connection to when it asks whether a silent instance is
+/// there. What an instance says of itself is a stranger's word: it may name any machine, and a port
+/// of it.
 ///
-/// Allowed is the address that its beats or its registration came from, and what an operator lists. For a client on this machine that is any
-/// address of this machine. Link-local, multicast and unspecified addresses are never asked, and no name is looked up.
+/// Allowed is the address that its beats or its registration came from, and what an operator lists.
+/// For a client on this machine that is any address of this machine. Link-local, multicast and
+/// unspecified addresses are never asked, and no name is looked up.
 ///
-/// @param listed networks that may be asked whoever speaks for them
-/// @param isOwn whether this machine has that address
+/// @param allowedNetworks networks that may be asked whoever speaks for them
+/// @param isLocal whether this machine has that address
 public record ProbeAddressPolicy(List<Network> allowedNetworks, Predicate<InetAddress> isLocal) {
 
     /// The address to ask; empty: nobody is asked.
     ///
-    /// @param claimed what the instance says of itself
+    /// @param declared what the instance says of itself
     /// @param from IP address that its beats came from, empty if it is not known
     public Optional<InetAddress> target(String declared, String from) {
         return parseLiteral(declared)

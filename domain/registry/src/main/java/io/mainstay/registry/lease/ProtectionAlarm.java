@@ -13,8 +13,8 @@ final class ProtectionAlarm {
 
     private int expectedAtPeak;
 
-    /// @param trips whether too many are silent
-    /// @param ends whether a lease ended: before that there is nothing to hold
+    /// @param thresholdExceeded whether too many are silent
+    /// @param hasNewExpiry whether a lease ended: before that there is nothing to hold
     void update(
             long now,
             boolean thresholdExceeded,

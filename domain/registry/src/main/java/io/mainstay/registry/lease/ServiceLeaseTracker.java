@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// What the [LeaseDecider] remembers of one service, and what it counted at this tick.
+/// What the [EvictionDecider] remembers of one service, and what it counted at this tick.
 final class ServiceLeaseTracker {
     private static final long NANOS = 1_000_000L;
 
-    /// A lease that ran out; `seenBeat` is its last beat.
+    /// A lease that ran out; `seenHeartbeat` is its last beat.
     record ExpiredLease(LeaseSlot slot, long seenHeartbeat) {}
 
     final ProtectionAlarm alarm = new ProtectionAlarm();

@@ -1,4 +1,5 @@
-/// Who is alive: leases, which are soft state of the leader, and the decision to evict. Start with [LeaseDecider].
+/// Who is alive: leases, which are soft state of the leader, and the decision to evict. Start with
+/// [EvictionDecider].
 @NullMarked
 package io.mainstay.registry.lease;
 

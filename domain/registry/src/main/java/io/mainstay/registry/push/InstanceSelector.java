@@ -27,7 +27,7 @@ public record InstanceSelector(List<String> zones, SortedMap<String, String> lab
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-    /// Of texts that a stranger sent; see [#objection].
+    /// Of texts that a stranger sent; see [#validate].
     public static InstanceSelector of(Collection<String> zones, Map<String, String> labels) {
         return zones.isEmpty() && labels.isEmpty()
                 ? ALL

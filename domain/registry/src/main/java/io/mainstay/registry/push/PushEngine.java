@@ -21,12 +21,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
-/// Tells subscribers of services what changed. It owns no thread: [#turn] does what is due and says how long there is nothing to do;
-/// `wake` is called when there is.
+/// Tells subscribers of services what changed. It owns no thread: [#runOnce] does what is due and
+/// says how long there is nothing to do; `wake` is called when there is.
 ///
-/// The first change of a service after a quiet time leaves at once, the next ones are gathered ([Pacing]); all subscribers with one
-/// [Selector] that are at one revision share one [Delta]; who is slow is told once when it is ready, from where it was; all together send no more than a bound
-/// allows ([Budget]). A subscriber's revision never goes back.
+/// The first change of a service after a quiet time leaves at once, the next ones are gathered
+/// ([PushPacer]); all subscribers with one [InstanceSelector] that are at one revision share one
+/// [ServiceDelta]; who is slow is told once when it is ready, from where it was; all together send
+/// no more than a bound allows ([PushRateLimiter]). A subscriber's revision never goes back.
 public final class PushEngine implements AppliedChanges.Sink {
 
     /// Selectors of one service at a time: each is filtered and encoded for itself.
@@ -52,10 +53,11 @@ public final class PushEngine implements AppliedChanges.Sink {
     private final List<ServiceChannel> batching = new ArrayList<>();
     private final Deque<PushSubscription> due = new ArrayDeque<>();
 
-    /// @param present the view of a service as it is now; of one without instances an empty one at a revision that is not
+    /// @param currentView the view of a service as it is now; of one without instances an empty one
+    ///     at a revision that is not
     ///     behind its end
     /// @param bytesPerSecond bound of all pushes together; 0 for none
-    /// @param wake lets the push thread call [#turn]; any thread calls it
+    /// @param wake lets the push thread call [#runOnce]; any thread calls it
     public PushEngine(
             Clock clock,
             Function<ServiceName, ServiceInstancesView> currentView,
@@ -67,11 +69,12 @@ public final class PushEngine implements AppliedChanges.Sink {
         this.rateLimiter = new PushRateLimiter(bytesPerSecond, clock.nanoTime());
     }
 
-    /// Subscribes; the first push comes soon and says where the subscriber stands, also if nothing changed.
+    /// Subscribes; the first push comes soon and says where the subscriber stands, also if nothing
+    /// changed.
     ///
     /// @param revision that the subscriber has under this selector, of this cluster; 0 if none
-    /// @param who for people
-    /// @return `null` if the service has [#SELECTORS] other selectors
+    /// @param clientName for people
+    /// @return `null` if the service has [#MAX_SELECTORS] other selectors
     public @Nullable PushSubscription subscribe(
             String namespace,
             String service,
@@ -231,13 +234,13 @@ public final class PushEngine implements AppliedChanges.Sink {
 
     /// @param subscriptions of what was asked for
     /// @param behind of them, those that have not been told what there is
-    /// @param first those that are behind for longest first, as many as were asked for
+    /// @param slowest those that are behind for longest first, as many as were asked for
     public record SubscriptionListing(long subscriptions, long behind, List<PushSubscription> slowest) {}
 
     /// Subscriptions of a namespace.
     ///
     /// @param service empty for every service
-    /// @param most longer lists are cut
+    /// @param max longer lists are cut
     public SubscriptionListing subscriptions(String namespace, String service, int max) {
         record Lag(long nanos, PushSubscription subscription) {}
         Comparator<Lag> order =

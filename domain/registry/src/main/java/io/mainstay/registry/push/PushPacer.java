@@ -22,7 +22,7 @@ final class PushPacer {
         return hasPushed ? Math.max(0, lastRound + delayNanos - now) : 0;
     }
 
-    /// A round began at `began` and took until `ended`.
+    /// A round began at `startNanos` and took until `endNanos`.
     void onRoundCompleted(long startNanos, long endNanos) {
         hasPushed = true;
         lastRound = startNanos;

@@ -112,7 +112,8 @@ public final class PushSubscription implements AutoCloseable {
         }
     }
 
-    /// The subscriber was told what `told` owed it. Another selector that came meanwhile has its own due.
+    /// The subscriber was told what `pushed` owed it. Another selector that came meanwhile has its
+    /// own due.
     private synchronized void onPushed(Target pushed) {
         if (target == pushed) {
             target = new Target(pushed.feed(), Required.NOTHING);

@@ -33,7 +33,7 @@ final class SelectionFeed {
 
     /// An id whose instance came, went or changed.
     ///
-    /// @param was it was there before
+    /// @param existedBefore it was there before
     private record Change(String id, boolean existedBefore) {}
 
     /// What led from one revision to the next.
@@ -92,7 +92,8 @@ final class SelectionFeed {
         return changed;
     }
 
-    /// What leads from `known` to what is selected now: everything if `known` is not known here.
+    /// What leads from `knownRevision` to what is selected now: everything if `knownRevision` is
+    /// not known here.
     synchronized ServiceDelta deltaFrom(long knownRevision) {
         refresh();
         advanceTo(knownRevision);
@@ -103,7 +104,8 @@ final class SelectionFeed {
         return retained ? deltas.computeIfAbsent(knownRevision, this::mergeRounds) : fullUpdate();
     }
 
-    /// Everything that is selected now, at a revision that is not behind `least` if the service is not.
+    /// Everything that is selected now, at a revision that is not behind `minRevision` if the
+    /// service is not.
     synchronized ServiceDelta fullUpdate(long minRevision) {
         refresh();
         advanceTo(minRevision);

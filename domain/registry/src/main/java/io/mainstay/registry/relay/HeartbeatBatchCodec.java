@@ -15,8 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The bytes of a [LeaseWord]: its fields in the order of the record. A text is written where it first occurs, behind a 0, and then by its number from 1 on: many
-/// beats share service, address and session.
+/// The bytes of a [HeartbeatBatch]: its fields in the order of the record. A text is written where
+/// it first occurs, behind a 0, and then by its number from 1 on: many beats share service, address
+/// and session.
 ///
 /// What a later release adds stands at the end, where this one does not look.
 public final class HeartbeatBatchCodec implements RpcMethod.Codec<HeartbeatBatch> {

@@ -22,10 +22,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
 
-/// Collects what this node hears and makes words of it for the nodes that lead. [#heard] and [#ended] are for any thread, all else for one. No clock.
+/// Collects what this node hears and makes words of it for the nodes that lead. [#renewedSlots] and
+/// [#sessionEnds] are for any thread, all else for one. No clock.
 ///
-/// A node gets its next word when it has answered the last one, so a slow one gets fewer and larger words: of an instance only the last beat waits, and a word has
-/// at most [#MOST] beats. What a node did not answer is told again, to whoever leads by then.
+/// A node gets its next word when it has answered the last one, so a slow one gets fewer and larger
+/// words: of an instance only the last beat waits, and a word has at most [#MAX_BATCH_ENTRIES]
+/// beats. What a node did not answer is told again, to whoever leads by then.
 public final class HeartbeatBatcher {
 
     /// Beats, and ends of sessions, in one word.
@@ -70,11 +72,12 @@ public final class HeartbeatBatcher {
         }
     }
 
-    /// What to tell at this moment, by node. Answer each with [#answered].
+    /// What to tell at this moment, by node. Answer each with [#onResponse].
     ///
     /// @param stalledMs how long this node stood still before this call
     /// @param nodes the others of the cluster
-    /// @param leaderOf the node that judges an instance; nobody is told if it is none of `nodes`: who leads next gives everybody a whole lease
+    /// @param leaderOf the node that judges an instance; nobody is told if it is none of `nodes`:
+    ///     who leads next gives everybody a whole lease
     public SortedMap<Integer, HeartbeatBatch> nextBatches(
             long now,
             long stalledMs,
@@ -179,7 +182,7 @@ public final class HeartbeatBatcher {
                 .toList();
     }
 
-    /// What the texts of a word take, each once, as [LeaseWordForm] writes them.
+    /// What the texts of a word take, each once, as [HeartbeatBatchCodec] writes them.
     private static final class StringSizeCounter {
         private final Set<String> seen = new HashSet<>();
         private int sum;
@@ -201,7 +204,7 @@ public final class HeartbeatBatcher {
         }
     }
 
-    /// @param took whether the node has the word
+    /// @param acknowledged whether the node has the word
     public void onResponse(int node, boolean acknowledged) {
         PeerQueue queue = queues.get(node);
         if (queue == null || queue.inFlight == null) {

@@ -31,7 +31,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/// Tells the other nodes what this one hears of leases, and takes their words. All but [#heard] and [#ended] on the ticker's thread.
+/// Tells the other nodes what this one hears of leases, and takes their words. All but
+/// [#onHeartbeat] and [#onSessionEnded] on the ticker's thread.
 final class HeartbeatExchange {
     private static final long NANOS = 1_000_000L;
 
@@ -69,7 +70,7 @@ final class HeartbeatExchange {
         void onSessionEnded(InstanceKey key, long registration, LeaseHolder session);
     }
 
-    /// @param leadersNow the node that leads, by raft group; -1 where there is none
+    /// @param currentLeaders the node that leads, by raft group; -1 where there is none
     /// @param ticker runs tasks on the ticker's thread before the next decision
     HeartbeatExchange(
             Clock clock,
@@ -127,8 +128,8 @@ final class HeartbeatExchange {
         batcher.onSessionEnded(new SessionEnd(key, registration, session));
     }
 
-    /// @param own counts of the leases that are led here
-    /// @param heldHere where evictions are held by this node
+    /// @param localCounts counts of the leases that are led here
+    /// @param suspendedLocally where evictions are held by this node
     /// @param hosts what the instances that are led here say of machines
     void tick(LeaseCounts localCounts, List<Scope> suspendedLocally, List<HostLiveness> hosts) {
         long now = clock.nanoTime();

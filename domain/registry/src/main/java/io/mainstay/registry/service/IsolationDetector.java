@@ -49,8 +49,8 @@ final class IsolationDetector {
     /// When who was sent elsewhere, the earliest first.
     private final LinkedHashMap<InstanceKey, Long> redirectedAt = new LinkedHashMap<>();
 
-    /// @param patience without a leader, after which the node counts as cut off
-    /// @param consistent namespaces in which nothing is taken then
+    /// @param timeout without a leader, after which the node counts as cut off
+    /// @param consistentNamespaces namespaces in which nothing is taken then
     IsolationDetector(Duration timeout, Set<String> consistentNamespaces) {
         this.timeoutNanos = timeout.toNanos();
         this.consistentNamespaces = Set.copyOf(consistentNamespaces);

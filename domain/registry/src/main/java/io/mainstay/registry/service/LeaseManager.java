@@ -38,8 +38,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/// Runs the [LeaseDecider] on the ticker's thread: hands it the leases of the groups that are led here, proposes its evictions, asks
-/// its probes. What other threads have to tell it waits in a queue until the next tick.
+/// Runs the [EvictionDecider] on the ticker's thread: hands it the leases of the groups that are
+/// led here, proposes its evictions, asks its probes. What other threads have to tell it waits in a
+/// queue until the next tick.
 final class LeaseManager {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseManager.class);
 
@@ -85,7 +86,7 @@ final class LeaseManager {
 
     /// From here on other nodes are told and heard.
     ///
-    /// @param leaders see [LeaseTalk]
+    /// @param leaders see [HeartbeatExchange]
     void start(PeerRpc rpc, Supplier<Map<Integer, Integer>> leaders) {
         logAggregator.setNodeNameResolver(rpc.transport()::displayName);
         exchange =
@@ -109,10 +110,11 @@ final class LeaseManager {
         }
     }
 
-    /// Ends an instance whose session ended, unless somebody else holds its lease by now, or it was registered anew after the offset `registration`. Who leads its
-    /// raft group decides, in a cluster when the others have told what they heard before.
+    /// Ends an instance whose session ended, unless somebody else holds its lease by now, or it was
+    /// registered anew after the offset `registration`. Who leads its raft group decides, in a
+    /// cluster when the others have told what they heard before.
     ///
-    /// @param session as [Holder] names it
+    /// @param session as [LeaseHolder] names it
     void onSessionEnded(InstanceKey key, long registration, LeaseHolder session) {
         HeartbeatExchange currentExchange = exchange;
         int self = currentExchange == null ? 0 : currentExchange.self();
@@ -186,7 +188,8 @@ final class LeaseManager {
         ledGroups.remove(group);
     }
 
-    /// Nobody could beat for `awayNanos`: everybody gets a whole lease from now, and credit for the time away.
+    /// Nobody could beat for `outageNanos`: everybody gets a whole lease from now, and credit for
+    /// the time away.
     void restartAllLeases(long outageNanos) {
         events.add(
                 () -> {

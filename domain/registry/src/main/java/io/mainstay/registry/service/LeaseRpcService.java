@@ -74,7 +74,7 @@ final class LeaseRpcService {
         }
     }
 
-    /// See [io.mainstay.registry.api.Registry#releaseProtection].
+    /// See [io.mainstay.registry.api.ServiceRegistry#releaseProtection].
     ///
     /// @param done told whether it happened
     void resumeEvictions(ServiceName name, Consumer<Boolean> done) {

@@ -14,14 +14,15 @@ final class NewNamespaceLimiter {
     /// Name to registrations under way.
     private final TreeMap<String, Integer> pending = new TreeMap<>();
 
-    /// @param most namespaces that may be there or under way
+    /// @param max namespaces that may be there or under way
     NewNamespaceLimiter(int max) {
         this.max = max;
     }
 
-    /// Whether a registration in this namespace may go on; then [#leave] follows its outcome.
+    /// Whether a registration in this namespace may go on; then [#release] follows its outcome.
     ///
-    /// @param used those that are there. Asked under the lock: who leaves is there before it leaves, so that nobody is missed between
+    /// @param used those that are there. Asked under the lock: who leaves is there before it
+    ///     leaves, so that nobody is missed between
     ///     the two, and a name that is both counts once
     synchronized boolean tryAcquire(String namespace, Supplier<Set<String>> used) {
         if (!pending.containsKey(namespace)) {

@@ -54,7 +54,7 @@ final class ProvisionalRegistrar {
     private final Set<InstanceKey> pending = ConcurrentHashMap.newKeySet();
     private long lastCheckAt;
 
-    /// @param present a service as this node shows it, also one that is not there
+    /// @param visibleView a service as this node shows it, also one that is not there
     /// @param submit brings a registration into the log
     ProvisionalRegistrar(
             Clock clock,
@@ -76,7 +76,7 @@ final class ProvisionalRegistrar {
 
     /// Between the log of a raft group and what this node shows of it.
     ///
-    /// @param shown takes both together
+    /// @param downstream takes both together
     AppliedChanges.Sink overlaySink(AppliedChanges.Sink downstream, int group) {
         return byGroup.computeIfAbsent(
                 group, id -> new ProvisionalInstanceOverlay(downstream, visibleView, deletion -> isStillRenewing(id, deletion)));

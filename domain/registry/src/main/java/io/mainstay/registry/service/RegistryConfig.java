@@ -6,11 +6,13 @@ import io.mainstay.registry.lease.ProtectionConfig;
 import java.time.Duration;
 import java.util.Set;
 
-/// @param recentWindowMs how long a change stays in `RegistryView.recent`: 180,000, as Eureka's clients expect
+/// @param recentWindowMs how long a change stays in `RegistryView.recent`: 180,000, as Eureka's
+///     clients expect
 /// @param pushBytesPerSecond bound of all pushes to subscribers of services together; 0 for none
 /// @param maxPendingBytes commands of one raft group that wait for their turn; more are refused
-/// @param cutOff without a leader, after which a node takes registrations provisionally
-/// @param consistentNamespaces in which it takes none then; [CutOff#ALL] for all
+/// @param isolationTimeout without a leader, after which a node takes registrations provisionally
+/// @param consistentNamespaces in which it takes none then; [IsolationDetector#ALL_NAMESPACES] for
+///     all
 public record RegistryConfig(
         RegistryLimits limits,
         ProtectionConfig protection,

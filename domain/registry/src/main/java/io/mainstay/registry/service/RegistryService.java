@@ -68,7 +68,8 @@ import java.util.function.Consumer;
 /// change → CommandBatcher → raft group → RegistryMachine → LeaseTable, RegistryViews → answer
 /// beat   → LeaseTable          ticker → LeaseDecider → evictions, which are changes
 /// ```
-/// Made before the raft groups, which ask for [#machineFor]; [#start] when they run; [#opened] when heads take connections.
+/// Made before the raft groups, which ask for [#machineFor]; [#start] when they run;
+/// [#onListenersOpened] when heads take connections.
 public final class RegistryService implements ServiceRegistry, AutoCloseable {
     private static final Duration TICK_INTERVAL = Duration.ofMillis(EvictionDecider.TICK_MS);
     private static final Duration PRUNE_INTERVAL = Duration.ofSeconds(30);
@@ -148,7 +149,8 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     /// @param groups may be under construction; see [RegistryGroups]
-    /// @param probe the second opinion on instances held by protection; [Probe#NONE] for none
+    /// @param probe the second opinion on instances held by protection; [InstanceProbe#NONE] for
+    ///     none
     public static RegistryService open(
             Platform platform, RegistryGroups groups, RegistryConfig config, InstanceProbe probe) {
         return new RegistryService(platform, groups, config, probe);
@@ -180,9 +182,10 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         start(new PeerRpc(RpcTransport.STANDALONE));
     }
 
-    /// Begins to take changes. Call when the raft groups are started. No lease ends before [#opened].
+    /// Begins to take changes. Call when the raft groups are started. No lease ends before
+    /// [#onListenersOpened].
     ///
-    /// @param toOthers asks the other nodes of the cluster
+    /// @param rpc asks the other nodes of the cluster
     public void start(PeerRpc rpc) {
         leaseManager.start(rpc, groups::leaders);
         leaseRpc =

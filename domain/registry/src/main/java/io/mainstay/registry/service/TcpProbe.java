@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Asks an instance's port whether somebody listens, where a [ProbeRule] allows it.
+/// Asks an instance's port whether somebody listens, where a [ProbeAddressPolicy] allows it.
 record TcpProbe(Threads threads, ProbeAddressPolicy policy) implements InstanceProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpProbe.class);

@@ -149,7 +149,7 @@ public final class RegistrySession {
         return (current == null ? ClientOrigin.UNKNOWN : current.origin()).withHolder(holder);
     }
 
-    /// Whether one more registration of `key` leaves the session with at most `most` instances.
+    /// Whether one more registration of `key` leaves the session with at most `max` instances.
     public synchronized boolean hasRoomFor(InstanceKey key, int max) {
         return desired.size() < max || desired.containsKey(key);
     }
@@ -245,7 +245,8 @@ public final class RegistrySession {
         return existing;
     }
 
-    /// Whether `held` is what `wanted` asks for, so that nobody needs to be told of a registration.
+    /// Whether `existing` is what `desired` asks for, so that nobody needs to be told of a
+    /// registration.
     static boolean isUnchanged(RegisteredInstance existing, InstanceRegistration desired) {
         return existing.holder().equals(desired.holder())
                 && existing.host().equals(desired.host())

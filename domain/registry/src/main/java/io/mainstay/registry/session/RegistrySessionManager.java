@@ -123,7 +123,7 @@ public final class RegistrySessionManager {
         disconnected.remove(session);
     }
 
-    /// @param held what the session held when it ended
+    /// @param existing what the session held when it ended
     void onEnded(RegistrySession session, List<InstanceKey> existing) {
         disconnected.remove(session);
         sessions.remove(session.id());

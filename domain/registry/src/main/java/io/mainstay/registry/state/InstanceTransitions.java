@@ -75,7 +75,7 @@ public final class InstanceTransitions {
                 before, declared, null, before.metadata(), offset, timeMs, before.registration());
     }
 
-    /// @param weight an operator's, or [Registry#OWN_WEIGHT]
+    /// @param weight an operator's, or [ServiceRegistry#OWNER_WEIGHT]
     static RegisteredInstance overrideWeight(RegisteredInstance before, int weight, long offset, long timeMs) {
         boolean restoreOwnerWeight = weight == ServiceRegistry.OWNER_WEIGHT;
         return copyWith(

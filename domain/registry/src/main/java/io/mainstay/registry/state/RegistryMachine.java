@@ -170,7 +170,8 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
         return new Done(offset);
     }
 
-    /// Takes over the services that are `wanted` of a machine that nobody uses any more, with their revisions.
+    /// Takes over the services that are `filter` of a machine that nobody uses any more, with their
+    /// revisions.
     public void importServices(RegistryMachine other, Predicate<ServiceName> filter) {
         other.services.forEach(
                 (name, service) -> {

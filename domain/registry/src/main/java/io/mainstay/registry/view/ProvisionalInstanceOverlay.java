@@ -21,14 +21,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// What this node shows of one raft group beside its log: instances that are here while nobody leads the group, and are in the log only later.
+/// What this node shows of one raft group beside its log: instances that are here while nobody
+/// leads the group, and are in the log only later.
 ///
 /// | what happens | what is shown |
 /// |---|---|
-/// | an instance [is taken][#take] | it, in place of the log's if there is one |
+/// | an instance [is taken][#put] | it, in place of the log's if there is one |
 /// | the log has it as new as that, or newer | the log's |
 /// | the log lost one that [beats on][#ProvisionalInstances] | it, as it was |
-/// | it [leaves][#leave] | what the log has |
+/// | it [leaves][#remove] | what the log has |
 ///
 /// Changes belong to the group's apply thread; any thread may read.
 public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
@@ -41,7 +42,7 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
 
     /// A service with instances that are not in the log.
     ///
-    /// @param logged as the log has it
+    /// @param committed as the log has it
     /// @param instances by id
     private record OverlaidService(ServiceInstancesView committed, SortedMap<String, RegisteredInstance> instances) {
 
@@ -87,9 +88,10 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
         }
     }
 
-    /// @param shown what readers of this node see
-    /// @param present a service as it is shown, also one that is not there
-    /// @param beatsOn whether the instance that this entry of the log deletes is heard here since then
+    /// @param downstream what readers of this node see
+    /// @param visibleView a service as it is shown, also one that is not there
+    /// @param isStillRenewing whether the instance that this entry of the log deletes is heard here
+    ///     since then
     public ProvisionalInstanceOverlay(
             AppliedChanges.Sink downstream,
             Function<ServiceName, ServiceInstancesView> visibleView,

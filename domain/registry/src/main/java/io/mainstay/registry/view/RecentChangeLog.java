@@ -11,9 +11,10 @@ import java.util.List;
 
 /// The changes of one namespace within the delta window.
 ///
-/// An append-only array that all views share: a view remembers its start and end in it and drops superseded entries when it is
-/// first read, so a publish costs what it adds. The array is copied when it is full, without what is too old or superseded. One
-/// writer at a time (the lock of [NamespaceViews]); slots below a view's end are never written again.
+/// An append-only array that all views share: a view remembers its start and end in it and drops
+/// superseded entries when it is first read, so a publish costs what it adds. The array is copied
+/// when it is full, without what is too old or superseded. One writer at a time (the lock of
+/// [NamespaceViewPublisher]); slots below a view's end are never written again.
 final class RecentChangeLog {
     private static final int INITIAL_CAPACITY = 64;
 

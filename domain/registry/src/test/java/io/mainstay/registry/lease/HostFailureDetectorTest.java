@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The rule on counts and times alone. Its histories are in [LeaseDeciderTest].
+/// The rule on counts and times alone. Its histories are in [EvictionDeciderTest].
 class HostFailureDetectorTest {
 
     private static final long MISSED = 1_000;

@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 
 /// The link of a node that says something else of leases than it should.
 ///
-/// @param spoken makes of a word what is sent
+/// @param tamperer makes of a word what is sent
 record BatchTamperingTransport(RpcTransport delegate, UnaryOperator<HeartbeatBatch> tamperer) implements RpcTransport {
 
     @Override

@@ -32,7 +32,7 @@ final class LeaseFaultSimulation {
 
     /// Who was evicted although he lives, and who is dead and was not; empty if all is well.
     ///
-    /// @param spoken see [LeaseCluster]
+    /// @param tamperer see [SimulatedLeaseCluster]
     static List<String> run(long seed, UnaryOperator<HeartbeatBatch> tamperer) {
         return new LeaseFaultSimulation(seed, tamperer).run();
     }

@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// [LeaseTrouble] finds what it is there to find: each way in which nodes may tell each other wrong things of leases shows within a few seeds.
+/// [LeaseFaultSimulation] finds what it is there to find: each way in which nodes may tell each
+/// other wrong things of leases shows within a few seeds.
 class PlantedLeaseBugsTest {
 
     private static final int SEEDS = 20;

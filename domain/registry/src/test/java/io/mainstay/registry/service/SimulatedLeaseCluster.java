@@ -130,7 +130,7 @@ final class SimulatedLeaseCluster {
         this(size, config, word -> word);
     }
 
-    /// @param spoken what a node says in the place of a word; as it is, unless a bug is planted
+    /// @param tamperer what a node says in the place of a word; as it is, unless a bug is planted
     SimulatedLeaseCluster(int size, ProtectionConfig config, UnaryOperator<HeartbeatBatch> tamperer) {
         this.tamperer = tamperer;
         link = new InProcessNodes(clock, size);

@@ -3,9 +3,9 @@ package io.mainstay.transactions.api;
 /// One of the two ways of a branch, forward or back: whom to call, and how that went. Immutable.
 ///
 /// @param target an address that a [BranchCaller] understands; empty: there is nothing to do
-/// @param tries calls so far; the last one is known by this number
-/// @param pauseMs between the last two tries, before jitter
-/// @param sinceMs when it was called first or by an operator's word, Unix time; 0: not yet
+/// @param attempts calls so far; the last one is known by this number
+/// @param backoffMs between the last two tries, before jitter
+/// @param firstAttemptMs when it was called first or by an operator's word, Unix time; 0: not yet
 /// @param atMs of [State#PAUSED]: when it is called again. Of what is done: when that was
 /// @param problem why the last call did not do it, for people; empty: nothing
 public record BranchLeg(
@@ -90,7 +90,7 @@ public record BranchLeg(
 
     /// With nothing left to do, or nothing that can be done.
     ///
-    /// @param end `SUCCEEDED`, `FAILED` or `SKIPPED`
+    /// @param finalState `SUCCEEDED`, `FAILED` or `SKIPPED`
     public BranchLeg ended(State finalState, long nowMs, String reason) {
         return new BranchLeg(target, finalState, attempts, backoffMs, firstAttemptMs, nowMs, reason);
     }

@@ -2,7 +2,8 @@ package io.mainstay.transactions.api;
 
 /// What a branch answered.
 ///
-/// @param problem for people, at most [TransactionLimits#PROBLEM_LENGTH] characters; empty: none
+/// @param problem for people, at most [TransactionLimits#MAX_PROBLEM_LENGTH] characters; empty:
+///     none
 public record CallResult(Kind kind, String problem) {
 
     public static final CallResult SUCCESS = new CallResult(Kind.SUCCESS, "");

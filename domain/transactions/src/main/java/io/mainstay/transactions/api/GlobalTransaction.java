@@ -8,8 +8,9 @@ import java.util.stream.Stream;
 ///
 /// @param number its own in its raft group, in the order of creation
 /// @param check of a message: the question to its sender; of a workflow: that to its program
-/// @param reason why it is undone, for people; empty: it is not. Of a workflow that has succeeded: its result, as its program wrote it
-/// @param acts what operators did to it, the first ones first
+/// @param reason why it is undone, for people; empty: it is not. Of a workflow that has succeeded:
+///     its result, as its program wrote it
+/// @param auditEntries what operators did to it, the first ones first
 /// @param createdMs Unix time of its raft group, as the other times
 /// @param changedMs when it ended, if it has
 /// @param dueMs when something is due; [Long#MAX_VALUE]: nothing is
@@ -39,7 +40,7 @@ public record GlobalTransaction(
 
     /// What an operator did.
     ///
-    /// @param what `retry`, `compensate`, `skip 01`, `stop`
+    /// @param action `retry`, `compensate`, `skip 01`, `stop`
     public record AuditEntry(long atMs, String user, String action, String reason) {}
 
     /// The same with other branches.
@@ -77,7 +78,7 @@ public record GlobalTransaction(
                 .anyMatch(leg -> leg.state() == BranchLeg.State.SKIPPED);
     }
 
-    /// Whether its first branch is a saga's engine; see [Mode#STATE_MACHINE].
+    /// Whether its first branch is a saga's engine; see [TransactionMode#STATE_MACHINE].
     public boolean hasEngine() {
         return (mode == TransactionMode.STATE_MACHINE || mode == TransactionMode.XA)
                 && !branches.isEmpty()

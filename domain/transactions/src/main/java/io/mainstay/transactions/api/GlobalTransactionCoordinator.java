@@ -16,12 +16,13 @@ public interface GlobalTransactionCoordinator {
     /// A name that no other transaction has.
     String newGid();
 
-    /// The best of some names that nobody has: transactions that begin here at about the same time go to the log together, which takes less than one by one.
+    /// The best of some names that nobody has: transactions that begin here at about the same time
+    /// go to the log together, which takes less than one by one.
     ///
-    /// @param names a new one each time
+    /// @param candidates a new one each time
     String newGid(Supplier<String> candidates);
 
-    /// As above, and quicker, of names that are `prefix` and one of [#GID_NUMBERS] numbers.
+    /// As above, and quicker, of names that are `prefix` and one of [#GID_CANDIDATES] numbers.
     ///
     /// @param first of these numbers, not negative
     default String newGid(String prefix, long first) {
@@ -36,13 +37,15 @@ public interface GlobalTransactionCoordinator {
     long newNumbers(int count);
 
     /// Whether the cluster writes format level 5. Until then [#updateBranch], [#reportSaga] and
-    /// [Mode#STATE_MACHINE] are rejected.
+    /// [TransactionMode#STATE_MACHINE] are rejected.
     boolean isFinalized();
 
-    /// The calling thread works in turns, as event loops do: what it asks to change is written with the end of a turn, by itself if no other node waits for this one, and then
-    /// it may wait for the disk some hundred microseconds. That costs much less than to wake others for each change.
+    /// The calling thread works in turns, as event loops do: what it asks to change is written with
+    /// the end of a turn, by itself if no other node waits for this one, and then it may wait for
+    /// the disk some hundred microseconds. That costs much less than to wake others for each
+    /// change.
     ///
-    /// @param endOfTurn runs a task on the calling thread, after its present turn
+    /// @param endOfIteration runs a task on the calling thread, after its present turn
     void enableEventLoopBatching(Executor endOfIteration);
 
     /// What a transaction has that says nothing else.
@@ -73,7 +76,8 @@ public interface GlobalTransactionCoordinator {
     /// Ends a workflow as its program says.
     ///
     /// @param succeeded otherwise its program has undone what it did
-    /// @param result what came of it, or why it failed; at most [TransactionLimits#RESULT_LENGTH] characters
+    /// @param result what came of it, or why it failed; at most
+    ///     [TransactionLimits#MAX_RESULT_LENGTH] characters
     void finish(String gid, boolean succeeded, String result, Consumer<TransactionOutcome> done);
 
     /// Adds a branch to a prepared transaction; one of that id is not added again. A workflow gets a step that was taken: its forward way has ended.
@@ -86,7 +90,7 @@ public interface GlobalTransactionCoordinator {
     /// Replaces the payload of a branch that has not been committed or rolled back.
     void updateBranch(String gid, String id, String payload, Consumer<TransactionOutcome> done);
 
-    /// Records what a saga's engine reports; see [Mode#STATE_MACHINE].
+    /// Records what a saga's engine reports; see [TransactionMode#STATE_MACHINE].
     ///
     /// @param status `SUBMITTED` or `ABORTING`: the engine is called until it has finished in that
     ///     direction. `SUCCEEDED` or `FAILED`: it has finished
@@ -122,8 +126,8 @@ public interface GlobalTransactionCoordinator {
     /// Where messages to a topic go.
     MessageTopics topics();
 
-    /// Calls `done` when the transaction has ended or is held up by a call without a result, at the latest after `most`, with what it is then; empty if it is
-    /// not there.
+    /// Calls `done` when the transaction has ended or is held up by a call without a result, at the
+    /// latest after `limit`, with what it is then; empty if it is not there.
     void await(String gid, Duration limit, Consumer<Optional<GlobalTransaction>> done);
 
     /// A place in the list of all transactions, which is in the order of creation, then of gids.
@@ -140,8 +144,8 @@ public interface GlobalTransactionCoordinator {
 
     /// What an operator may do.
     ///
-    /// @param what see [What]
-    /// @param branch of [What#SKIP]: the branch's id, otherwise empty
+    /// @param action see [OperatorAction]
+    /// @param branch of [OperatorAction#SKIP]: the branch's id, otherwise empty
     /// @param user who does it
     /// @param reason why, for those who look later
     record OperatorRequest(OperatorAction action, String branch, String user, String reason) {}
@@ -169,13 +173,13 @@ public interface GlobalTransactionCoordinator {
     }
 
     /// @param open prepared, submitted or aborting
-    /// @param heldUp of those: a call had no result
+    /// @param stalled of those: a call had no result
     /// @param parked of those: only an operator goes on
     /// @param oldestMs age of the oldest open one
-    /// @param kept ended and not forgotten
+    /// @param retained ended and not forgotten
     /// @param succeeded since the process started, as the others below
-    /// @param calls answered by branches
-    /// @param unanswered calls without a result
+    /// @param callsWithResult answered by branches
+    /// @param callsWithoutResult calls without a result
     record Stats(
             long open,
             long stalled,

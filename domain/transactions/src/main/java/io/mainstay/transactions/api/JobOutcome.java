@@ -10,8 +10,8 @@ public sealed interface JobOutcome {
 
     /// It did not happen.
     ///
-    /// @param passing whether the same wish may succeed later
-    /// @param why for people
+    /// @param retryable whether the same wish may succeed later
+    /// @param message for people
     record Rejected(boolean retryable, String message) implements JobOutcome {}
 
     /// It may have happened; the same again does no harm.

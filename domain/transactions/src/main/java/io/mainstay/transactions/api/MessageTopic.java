@@ -5,7 +5,7 @@ import java.util.List;
 /// Addresses that messages to a topic go to. Immutable.
 ///
 /// @param version how often it was changed
-/// @param subscribers in the order in which they came, at most [MessageTopics#MOST_SUBSCRIBERS]
+/// @param subscribers in the order in which they came, at most [MessageTopics#MAX_SUBSCRIBERS]
 public record MessageTopic(String name, long version, List<Subscriber> subscribers) {
 
     public MessageTopic {

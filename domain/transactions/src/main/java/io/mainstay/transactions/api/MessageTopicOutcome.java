@@ -11,8 +11,8 @@ public sealed interface MessageTopicOutcome {
 
     /// It did not happen.
     ///
-    /// @param passing whether the same wish may succeed later
-    /// @param why for people
+    /// @param retryable whether the same wish may succeed later
+    /// @param message for people
     record Rejected(boolean retryable, String message) implements MessageTopicOutcome {}
 
     /// It may have happened; the same again does no harm.

@@ -2,10 +2,11 @@ package io.mainstay.transactions.api;
 
 import java.util.List;
 
-/// What a service says that it has done in a while, by the rows of its barrier. Times are spans, so that clocks need not agree.
+/// What a service says that it has done in a while, by the rows of its barrier. Times are spans, so
+/// that clocks need not agree.
 ///
 /// @param service as addresses of its branches begin: `lb://stock`
-/// @param lastMs how long the while was
+/// @param windowMs how long the while was
 /// @param ageMs how long ago it ended
 /// @param rows each call that did something
 public record ReconciliationReport(String service, long windowMs, long ageMs, List<Row> rows) {

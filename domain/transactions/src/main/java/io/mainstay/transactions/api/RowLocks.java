@@ -29,7 +29,7 @@ public interface RowLocks {
     /// What became of a wish for rows.
     sealed interface LockOutcome {
 
-        /// @param fresh those that the transaction did not have before
+        /// @param newlyLocked those that the transaction did not have before
         record Granted(List<String> newlyLocked) implements LockOutcome {}
 
         /// Another transaction has one of them.

@@ -1,6 +1,7 @@
 package io.mainstay.transactions.api;
 
-/// The options that a submit sets explicitly, where [Terms] cannot tell them from a default.
+/// The options that a submit sets explicitly, where [TransactionPolicy] cannot tell them from a
+/// default.
 ///
 /// dtm's clients send their options again with the submit, and an application may have changed them
 /// since the prepare. Headers and a delay count as set when they are not empty.

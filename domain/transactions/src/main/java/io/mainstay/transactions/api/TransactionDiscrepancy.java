@@ -3,5 +3,5 @@ package io.mainstay.transactions.api;
 /// The log of transactions and a service do not agree.
 ///
 /// @param service as it named itself
-/// @param what a sentence for people
+/// @param description a sentence for people
 public record TransactionDiscrepancy(String service, String gid, String branch, String description) {}

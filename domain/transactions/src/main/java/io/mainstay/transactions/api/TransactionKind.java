@@ -2,8 +2,8 @@ package io.mainstay.transactions.api;
 
 /// The name that users know a transaction's mode by. Not stored.
 ///
-/// Seata's AT, TCC and XA transactions all follow the rules of [Mode#XA]. They differ in the type
-/// of their branches, which is part of each address: `seata://TCC/application/resource`.
+/// Seata's AT, TCC and XA transactions all follow the rules of [TransactionMode#XA]. They differ in
+/// the type of their branches, which is part of each address: `seata://TCC/application/resource`.
 public enum TransactionKind {
     SAGA,
     TCC,

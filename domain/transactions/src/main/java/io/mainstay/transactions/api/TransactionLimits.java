@@ -12,7 +12,7 @@ public final class TransactionLimits {
     /// Of one transaction.
     public static final int MAX_BRANCHES = 200;
 
-    /// Branches of one transaction that grows by [Transactions#addBranch].
+    /// Branches of one transaction that grows by [GlobalTransactionCoordinator#addBranch].
     public static final int MAX_ADDED_BRANCHES = 10_000;
 
     /// Of one transaction with all its payloads, in UTF-8: an entry of the log has room for it.

@@ -9,14 +9,15 @@ public sealed interface TransactionOutcome {
     /// There is no such transaction, or it ended so long ago that it was forgotten.
     record NotFound() implements TransactionOutcome {}
 
-    /// The transaction is in a state that does not allow it. It did not happen, and will not by trying again.
+    /// The transaction is in a state that does not allow it. It did not happen, and will not by
+    /// trying again.
     ///
-    /// @param why a sentence
+    /// @param message a sentence
     record Conflict(GlobalTransaction transaction, String message) implements TransactionOutcome {}
 
     /// Certainly did not happen.
     ///
-    /// @param why a sentence that says what was refused, and what is allowed
+    /// @param message a sentence that says what was refused, and what is allowed
     record Rejected(Reason reason, String message) implements TransactionOutcome {}
 
     /// May or may not have happened. Every change may be tried again: it is idempotent.

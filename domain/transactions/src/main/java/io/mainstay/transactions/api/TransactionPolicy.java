@@ -6,12 +6,15 @@ import java.util.TreeMap;
 
 /// How patient a global transaction is. Times are milliseconds.
 ///
-/// @param timeoutMs since its creation: a prepared transaction is aborted then (a message: its sender is asked; a workflow: its program is asked to go on, so long after the last word of it), a saga that has not succeeded is undone; 0: never
+/// @param timeoutMs since its creation: a prepared transaction is aborted then (a message: its
+///     sender is asked; a workflow: its program is asked to go on, so long after the last word of
+///     it), a saga that has not succeeded is undone; 0: never
 /// @param requestMs longest time of one call
 /// @param retryMs pause after the first call without a result; each further one takes twice as long
-/// @param longestRetryMs no pause is longer
-/// @param giveUpMs automatic tries of a call end after so long
-/// @param retryLimit tries after the first one of a saga's action; without a result the saga is undone then; 0: no such limit
+/// @param maxRetryMs no pause is longer
+/// @param parkAfterMs automatic tries of a call end after so long
+/// @param retryLimit tries after the first one of a saga's action; without a result the saga is
+///     undone then; 0: no such limit
 /// @param delayMs a message is sent so long after its creation at the earliest
 /// @param headers sent with each call
 public record TransactionPolicy(

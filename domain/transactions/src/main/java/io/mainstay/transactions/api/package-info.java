@@ -1,4 +1,5 @@
-/// Transactions across services, as heads and other domains see them. Start with [Transactions].
+/// Transactions across services, as heads and other domains see them. Start with
+/// [GlobalTransactionCoordinator].
 @NullMarked
 package io.mainstay.transactions.api;
 

@@ -49,7 +49,7 @@ public sealed interface GlobalTransactionCommand {
 
     /// Forgets transactions that have ended, the first ones first.
     ///
-    /// @param keep so many are kept at most
+    /// @param maxRetained so many are kept at most
     /// @param beforeMs what ended before is not kept at all
     record Purge(int maxRetained, long beforeMs) implements GlobalTransactionCommand {}
 }

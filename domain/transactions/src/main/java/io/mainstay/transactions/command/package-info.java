@@ -1,4 +1,4 @@
-/// What goes to the log. Start with [TransactionCommand].
+/// What goes to the log. Start with [GlobalTransactionCommand].
 @NullMarked
 package io.mainstay.transactions.command;
 

@@ -33,7 +33,7 @@ final class FirstGroupTable<R> {
     private volatile @Nullable Proposer<R> proposer;
 
     /// @param level of its commands
-    /// @param refused what a command becomes that did not happen, and may later
+    /// @param rejected what a command becomes that did not happen, and may later
     /// @param unknown what one becomes that may have happened
     FirstGroupTable(
             StateMachine<?, R> machine,
@@ -74,7 +74,7 @@ final class FirstGroupTable<R> {
         }
     }
 
-    /// @param freeing it takes something away, so it is taken when the disk is full
+    /// @param freesSpace it takes something away, so it is taken when the disk is full
     void submit(ByteBuffer command, boolean freesSpace, Consumer<R> done) {
         Proposer<R> current = proposer;
         if (current == null) {

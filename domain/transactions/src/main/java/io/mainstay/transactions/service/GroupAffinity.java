@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// The raft group of transactions that begin here now and whose names are made here: what goes to the log of one group together takes less than what goes to many. Those that are
-/// led here have their turn, so that none gets much more than others. Thread-safe, but for [#move].
+/// The raft group of transactions that begin here now and whose names are made here: what goes to
+/// the log of one group together takes less than what goes to many. Those that are led here have
+/// their turn, so that none gets much more than others. Thread-safe, but for [#rotate].
 final class GroupAffinity {
 
     private static final int NO_GROUP = -1;
@@ -46,7 +47,7 @@ final class GroupAffinity {
 
     /// The first name that belongs there, or any.
     ///
-    /// @param names a new one each time
+    /// @param candidates a new one each time
     String pickGid(Supplier<String> candidates) {
         SlotMap map = slots.get();
         int preferred = group;

@@ -44,7 +44,7 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     private @Nullable TransactionMachine machine;
 
     /// @param caller makes a call; returns at once
-    /// @param log takes a command
+    /// @param proposer takes a command
     public InFlightBranchCalls(
             BiConsumer<BranchCall, Consumer<CallResult>> caller,
             BiConsumer<GlobalTransactionCommand, Consumer<TransactionOutcome>> proposer) {

@@ -59,7 +59,7 @@ final class JobSchedule {
         }
     }
 
-    /// The first time after `afterMs`, Unix time; [Job#NEVER] if there is none.
+    /// The first time after `afterMs`, Unix time; [ScheduledJob#NEVER] if there is none.
     long next(long afterMs) {
         if (once != null) {
             return once.toEpochMilli() > afterMs ? once.toEpochMilli() : ScheduledJob.NEVER;

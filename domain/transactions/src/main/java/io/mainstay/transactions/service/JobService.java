@@ -29,7 +29,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// [Jobs] over the machine that keeps them. Whoever leads its raft group submits what is due as transactions, and then tells the log.
+/// [JobScheduler] over the machine that keeps them. Whoever leads its raft group submits what is
+/// due as transactions, and then tells the log.
 final class JobService implements JobScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobService.class);

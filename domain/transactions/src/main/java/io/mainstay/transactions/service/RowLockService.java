@@ -133,7 +133,8 @@ final class RowLockService implements RowLocks {
     }
 
     /// Acquires the rows from index `from` on, one command after the other. If a command fails, the
-    /// rows in `fresh` are released before the caller is notified, so that its retry comes later.
+    /// rows in `newlyLocked` are released before the caller is notified, so that its retry comes
+    /// later.
     private void acquireFrom(
             int from, Acquire all, List<String> newlyLocked, Consumer<LockOutcome> done) {
         int end = endOfCommand(all.rows(), from);

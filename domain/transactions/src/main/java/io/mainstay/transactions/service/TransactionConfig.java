@@ -9,10 +9,10 @@ import java.util.TreeMap;
 
 /// What a node is told about transactions.
 ///
-/// @param usual what a transaction has that says nothing else
-/// @param keep ended transactions that can be looked at, of all raft groups
-/// @param keepMs none is kept for longer
-/// @param openBytes of open transactions; more are refused
+/// @param defaultPolicy what a transaction has that says nothing else
+/// @param maxRetained ended transactions that can be looked at, of all raft groups
+/// @param retentionMs none is kept for longer
+/// @param maxOpenBytes of open transactions; more are refused
 public record TransactionConfig(TransactionPolicy defaultPolicy, int maxRetained, long retentionMs, long maxOpenBytes) {
 
     static final String PAUSE_OUTGOING_CALLS = "transactions.pause-outgoing-calls";

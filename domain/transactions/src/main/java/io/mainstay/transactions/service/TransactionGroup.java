@@ -124,7 +124,7 @@ final class TransactionGroup {
         return raftGroup != null && raftGroup.status().role() == RaftGroup.Role.LEADER;
     }
 
-    /// See [io.mainstay.transactions.api.Transactions#changesInTurns].
+    /// See [io.mainstay.transactions.api.GlobalTransactionCoordinator#enableEventLoopBatching].
     void enableEventLoopBatching(Executor endOfIteration) {
         RaftGroup raftGroup = group;
         if (raftGroup != null) {
@@ -165,7 +165,7 @@ final class TransactionGroup {
 
     /// Forgets what has ended and is too much or too old.
     ///
-    /// @param share of those that have ended that stays; 1: all
+    /// @param retainedFraction of those that have ended that stays; 1: all
     void purgeEnded(double retainedFraction, long retentionMs) {
         RaftGroup raftGroup = group;
         if (raftGroup != null

@@ -34,7 +34,7 @@ final class TransactionReconciler {
     ///
     /// @param all in no order
     /// @param find by gid, `null` if there is none
-    /// @param complete whether none of the reported while was forgotten
+    /// @param isComplete whether none of the reported while was forgotten
     record LogView(
             Iterable<GlobalTransaction> all,
             Function<String, @Nullable GlobalTransaction> find,

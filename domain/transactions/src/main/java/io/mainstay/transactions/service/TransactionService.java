@@ -64,7 +64,8 @@ import java.util.function.Supplier;
 /// change → raft group of the gid → TransactionMachine → calls that it asks for → BranchCalls → BranchCaller
 ///                    ▲──────────────────── their answers, which are changes ◄───────┘
 /// ```
-/// Made before the raft groups, which ask for [#machineFor]; [#start] when they run; [#opened] when heads are there.
+/// Made before the raft groups, which ask for [#machineFor]; [#start] when they run;
+/// [#areHeadsReady] when heads are there.
 public final class TransactionService implements GlobalTransactionCoordinator, AutoCloseable {
 
     private static final Duration TICK_INTERVAL = Duration.ofMillis(100);

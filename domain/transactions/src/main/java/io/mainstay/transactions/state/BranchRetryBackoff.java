@@ -4,10 +4,11 @@ import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.TransactionPolicy;
 
-/// When a call without a result is tried again: after the pause of the [Terms], then after twice as long each time, until it is given up.
+/// When a call without a result is tried again: after the pause of the [TransactionPolicy], then
+/// after twice as long each time, until it is given up.
 ///
-/// Pauses differ by up to a tenth from transaction to transaction, so that a service that comes back does not meet all of them at once. What differs is a hash and
-/// no chance: members agree.
+/// Pauses differ by up to a tenth from transaction to transaction, so that a service that comes
+/// back does not meet all of them at once. What differs is a hash and no chance: members agree.
 final class BranchRetryBackoff {
 
     private BranchRetryBackoff() {}
@@ -15,7 +16,7 @@ final class BranchRetryBackoff {
     /// The leg after a call without a result.
     ///
     /// @param number the transaction's
-    /// @param steady whether the branch is at work, so that pauses need not grow
+    /// @param isOngoing whether the branch is at work, so that pauses need not grow
     static BranchLeg scheduleRetry(
             BranchLeg leg, TransactionPolicy policy, long number, boolean isOngoing, CallResult result, long nowMs) {
         if (nowMs - leg.firstAttemptMs() >= policy.parkAfterMs()) {

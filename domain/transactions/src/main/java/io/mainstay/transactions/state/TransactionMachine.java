@@ -50,8 +50,9 @@ import java.util.zip.CRC32C;
 
 /// The global transactions of one raft group: who decides, what is due, which calls are asked for.
 ///
-/// What it asks for are effects: the leader makes the calls and brings their answers as commands. A call that was asked for and not answered stays
-/// [Leg.State#CALLED], so the next leader finds it in [#open].
+/// What it asks for are effects: the leader makes the calls and brings their answers as commands. A
+/// call that was asked for and not answered stays [BranchLeg.State#CALLED], so the next leader
+/// finds it in [#forEachPendingCall].
 public final class TransactionMachine
         implements StateMachine<GlobalTransactionCommand, TransactionOutcome> {
 
@@ -422,7 +423,7 @@ public final class TransactionMachine
         }
     }
 
-    /// See [#open].
+    /// See [#forEachPendingCall].
     public interface PendingCallVisitor {
         void visit(BranchCall call, boolean requested);
     }

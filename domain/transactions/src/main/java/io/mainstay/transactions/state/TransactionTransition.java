@@ -28,11 +28,11 @@ final class TransactionTransition {
 
     private static final String CHECK_BRANCH = "00";
 
-    /// The index of the engine among the branches of a [Mode#STATE_MACHINE].
+    /// The index of the engine among the branches of a [TransactionMode#STATE_MACHINE].
     private static final int ENGINE = 0;
 
     /// No further branch gets its first call while this many calls are in flight. A transaction
-    /// with at most [TransactionLimits#BRANCHES] branches never waits for that.
+    /// with at most [TransactionLimits#MAX_BRANCHES] branches never waits for that.
     private static final int MAX_CALLS_IN_FLIGHT = TransactionLimits.MAX_BRANCHES;
 
     private final GlobalTransaction old;

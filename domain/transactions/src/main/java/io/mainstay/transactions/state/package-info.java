@@ -1,4 +1,5 @@
-/// What the log makes of transactions. Pure: no clock, no I/O, no chance. Start with [TransactionMachine]; [Turn] has the rules.
+/// What the log makes of transactions. Pure: no clock, no I/O, no chance. Start with
+/// [TransactionMachine]; [TransactionTransition] has the rules.
 @NullMarked
 package io.mainstay.transactions.state;
 

@@ -67,8 +67,8 @@ final class GlobalTransactionWorkload implements SimWorkload {
         this(new SimulatedBranches(true), callerWrapper -> callerWrapper, groupWrapper -> groupWrapper);
     }
 
-    /// @param way where a bug may be planted between nodes and services
-    /// @param door the same between transactions and their raft group
+    /// @param callerWrapper where a bug may be planted between nodes and services
+    /// @param groupWrapper the same between transactions and their raft group
     GlobalTransactionWorkload(
             SimulatedBranches branches,
             UnaryOperator<BranchCaller> callerWrapper,

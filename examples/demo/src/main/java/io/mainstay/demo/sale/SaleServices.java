@@ -38,8 +38,8 @@ final class SaleServices implements AutoCloseable {
     private final Map<String, JavaProcess> running = new ConcurrentHashMap<>();
 
     /// @param target build folder of `examples/sale`
-    /// @param folder of databases and logs
-    /// @param more settings that all of them get
+    /// @param directory of databases and logs
+    /// @param extra settings that all of them get
     SaleServices(Path java, Path target, Path directory, NodeProcess node, Map<String, String> extra) {
         this.java = java;
         this.target = target;

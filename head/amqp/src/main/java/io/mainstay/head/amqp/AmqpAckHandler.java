@@ -47,7 +47,7 @@ final class AmqpAckHandler {
 
     /// A delivery leaves under that tag.
     ///
-    /// @param method see [MessageTraces#deliver]
+    /// @param method see [MessageSpanFactory#startDelivery]
     /// @param autoAck it is settled already
     void traceDelivery(QueueView queue, Delivery delivery, String method, long tag, boolean autoAck) {
         if (spans != null) {
@@ -92,7 +92,7 @@ final class AmqpAckHandler {
         settle(tag, multiple, requeue ? Settlement.REQUEUE : Settlement.REJECT);
     }
 
-    /// @param answered whether the client waits for recover-ok
+    /// @param sendOk whether the client waits for recover-ok
     void recover(boolean requeue, boolean sendOk) throws AmqpException {
         if (!requeue) {
             throw new AmqpException(ReplyCode.NOT_IMPLEMENTED, "requeue=false");

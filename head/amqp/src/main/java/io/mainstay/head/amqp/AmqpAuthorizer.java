@@ -36,7 +36,7 @@ final class AmqpAuthorizer {
     /// Whether there are no users.
     private boolean authDisabled;
 
-    /// @param entered who opened the connection
+    /// @param loginUser who opened the connection
     AmqpAuthorizer(Topology topology, Authenticator users, ClientPrincipal loginUser, String vhost) {
         this.topology = topology;
         this.users = users;

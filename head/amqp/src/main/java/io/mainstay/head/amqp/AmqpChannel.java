@@ -17,8 +17,9 @@ import java.util.ArrayDeque;
 
 /// One channel: carries out its methods one after the other. Event loop only, but for [#info].
 ///
-/// A method that waits for messaging makes the later ones wait in the inbox. Publishes do not wait for each other; what could see them ([Command#waitsForPublishes])
-/// waits until all of them are answered, and everything behind it with it.
+/// A method that waits for messaging makes the later ones wait in the inbox. Publishes do not wait
+/// for each other; what could see them ([AmqpCommand#waitsForPublishes]) waits until all of them
+/// are answered, and everything behind it with it.
 final class AmqpChannel {
 
     private final int number;
@@ -208,7 +209,7 @@ final class AmqpChannel {
 
     /// Ends the channel.
     ///
-    /// @param tell says it to the client, when consumers have ended
+    /// @param sendClose says it to the client, when consumers have ended
     void closeWithError(Runnable sendClose) {
         release(
                 () -> {

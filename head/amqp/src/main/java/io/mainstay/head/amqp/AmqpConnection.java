@@ -27,14 +27,16 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/// One connection: its phases, and what goes to which channel. Event loop only, but for [#onLoop].
+/// One connection: its phases, and what goes to which channel. Event loop only, but for
+/// [#runOnEventLoop].
 ///
 /// ```
 /// HANDSHAKE ── open-ok ──► RUNNING ── client closes ──► ENDING ── all answered ──► CLOSED
 ///     │                       │
 ///     └─────── an error ──────┴──► CLOSING ── close-ok, or 10 s ──► CLOSED
 /// ```
-/// What was read together is worked off together: publishes leave in one go and confirms are told in one go at the end of such a *turn*.
+/// What was read together is worked off together: publishes leave in one go and confirms are told
+/// in one go at the end of such a *turn*.
 final class AmqpConnection extends ChannelInboundHandlerAdapter
         implements TcpConnection, AmqpFrameDecoder.Listener, AmqpHeartbeatMonitor.MonitoredConnection {
 
@@ -342,7 +344,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /// As [#touched], after a while.
+    /// As [#scheduleIteration], after a while.
     void scheduleIterationIn(long ms) {
         if (!delayedIterationScheduled) {
             delayedIterationScheduled = true;

@@ -25,7 +25,7 @@ final class AmqpConnectionQuotas {
         this.maxConnections = maxConnections;
     }
 
-    /// Counts one more connection; [#disconnected] takes it back.
+    /// Counts one more connection; [#releaseConnection] takes it back.
     ///
     /// @throws AmqpException 530 if there may be no more; then nothing is counted
     synchronized void acquireConnection(String user, VhostView vhost, TopologyView view)

@@ -23,7 +23,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `basic.qos`, `consume`, `cancel` and `get` of one channel. Event loop only, but for numbers whose names end in `Now` and [#infos].
+/// `basic.qos`, `consume`, `cancel` and `get` of one channel. Event loop only, but for numbers
+/// whose names end in `Now` and [#consumerInfos].
 final class AmqpConsumeHandler {
 
     private static final String GENERATED_TAG_PREFIX = "amq.ctag-";

@@ -84,7 +84,7 @@ final class AmqpContent implements OutgoingMessage, RoutedMessage {
         return bodyBytes - received;
     }
 
-    /// Adds a part of the body, at most [#missing] bytes.
+    /// Adds a part of the body, at most [#missingBytes] bytes.
     void add(ByteBuf part) {
         int bytes = part.readableBytes();
         boolean whole = bytes == bodyBytes;

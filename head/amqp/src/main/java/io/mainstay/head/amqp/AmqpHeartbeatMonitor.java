@@ -9,11 +9,12 @@ import java.util.concurrent.TimeUnit;
 
 /// Keeps a quiet connection alive, and ends one whose client is gone. Event loop only.
 ///
-/// It looks twice in an interval: nothing written since means a heartbeat; nothing read at [#SILENT_LOOKS] looks in a row means that the client is gone. Any
-/// byte counts.
+/// It looks twice in an interval: nothing written since means a heartbeat; nothing read at
+/// [#MAX_IDLE_CHECKS] looks in a row means that the client is gone. Any byte counts.
 ///
-/// A client that is held back is not read, so neither its silence nor the end of its connection shows. But who is gone answers what is written to it with a
-/// reset, and the next write fails: so it is written to more often.
+/// A client that is held back is not read, so neither its silence nor the end of its connection
+/// shows. But who is gone answers what is written to it with a reset, and the next write fails: so
+/// it is written to more often.
 final class AmqpHeartbeatMonitor {
 
     /// Two intervals, and the part of one in which the last byte came.

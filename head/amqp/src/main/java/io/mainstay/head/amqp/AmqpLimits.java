@@ -34,8 +34,9 @@ final class AmqpLimits {
     /// Bytes of arguments, properties and bodies among them; likewise.
     static final int INBOX_BYTES = 8 << 20;
 
-    /// Published bytes of a connection that are not answered yet; then it is not read. With many connections each has a share of [#ALL_UNDER_WAY_BYTES], but never
-    /// less than [#LEAST_UNDER_WAY_BYTES].
+    /// Published bytes of a connection that are not answered yet; then it is not read. With many
+    /// connections each has a share of [#NODE_MAX_PENDING_BYTES], but never less than
+    /// [#MIN_PENDING_BYTES].
     static final long MAX_PENDING_BYTES = 16L << 20;
 
     static final long MIN_PENDING_BYTES = 64 << 10;

@@ -23,7 +23,7 @@ final class AmqpLogin {
 
         record Granted(ClientPrincipal user) implements Outcome {}
 
-        /// @param why for the log; a client is never told
+        /// @param reason for the log; a client is never told
         record Rejected(String reason) implements Outcome {}
     }
 

@@ -52,7 +52,7 @@ final class AmqpOpenConnection {
 
     private boolean throttled;
 
-    /// See [Blocking#leaderless].
+    /// See [PublisherBlocker#leaderless].
     private boolean leaderless;
 
     AmqpOpenConnection(

@@ -130,7 +130,7 @@ final class AmqpPublishValidator {
         return at;
     }
 
-    /// @param why as RabbitMQ prints it
+    /// @param reason as RabbitMQ prints it
     private static AmqpException invalidExpiration(String expiration, String reason) {
         return new AmqpException(
                 ReplyCode.PRECONDITION_FAILED,

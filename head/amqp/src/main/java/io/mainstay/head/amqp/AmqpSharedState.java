@@ -11,7 +11,7 @@ import java.util.function.IntSupplier;
 
 /// What all connections of the head share.
 ///
-/// @param sockets that are open now
+/// @param openSockets that are open now
 record AmqpSharedState(
         AmqpHeadConfig config,
         Messaging messaging,

@@ -220,8 +220,9 @@ final class ChannelConsumer implements DeliveryListener {
         ordered = false;
     }
 
-    /// Notes a delivery to be settled by [#settle]. A range may skip sequences that this consumer does not have; as long as sequences grow with tags,
-    /// it can have none between two that are settled together.
+    /// Notes a delivery to be settled by [#flushSettleBatch]. A range may skip sequences that this
+    /// consumer does not have; as long as sequences grow with tags, it can have none between two
+    /// that are settled together.
     void addToSettleBatch(long sequence) {
         boolean extendsRange = rangeEnd != NONE && (sequence == rangeEnd + 1 || (ordered && sequence > rangeEnd));
         if (!extendsRange) {
@@ -276,7 +277,7 @@ final class ChannelConsumer implements DeliveryListener {
         return lastServedAt;
     }
 
-    /// See [QueueConsumer#takeTurn].
+    /// See [QueueConsumer#claimWindowCredit].
     void claimWindow(Runnable then) {
         if (handle == null) {
             then.run();

@@ -3,7 +3,8 @@ package io.mainstay.head.amqp;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.TrafficCounters.Counter;
 
-/// What one channel published in this turn; [Traffic] hears of it at the turn's end. Event loop only.
+/// What one channel published in this turn; [TrafficCounters] hears of it at the turn's end. Event
+/// loop only.
 final class ChannelPublishStats {
 
     private final TrafficCounters traffic;

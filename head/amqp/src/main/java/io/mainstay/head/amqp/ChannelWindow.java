@@ -70,7 +70,8 @@ final class ChannelWindow implements DeliveryWindow {
         }
     }
 
-    /// The window as one consumer sees it: others do not take the room while it [has its turn][#turnOf].
+    /// The window as one consumer sees it: others do not take the room while it [has its
+    /// turn][#reserveFor].
     final class ConsumerShare implements DeliveryWindow {
 
         /// There was no room for it since it took some, or had its turn.
@@ -111,9 +112,10 @@ final class ChannelWindow implements DeliveryWindow {
         return new ConsumerShare();
     }
 
-    /// Nobody else takes room from here on. Whoever ends that tells all others: they may have tried meanwhile.
+    /// Nobody else takes room from here on. Whoever ends that tells all others: they may have tried
+    /// meanwhile.
     ///
-    /// @param one `null`: everybody may
+    /// @param share `null`: everybody may
     void reserveFor(@Nullable ConsumerShare share) {
         if (share != null) {
             share.waiting = false;
@@ -225,7 +227,7 @@ final class ChannelWindow implements DeliveryWindow {
         return hasWaiters.compareAndSet(true, false);
     }
 
-    /// @param most 0: no limit
+    /// @param max 0: no limit
     /// @return whether somebody may wait for the room that this made
     boolean limit(int max) {
         limit = max;

@@ -34,8 +34,8 @@ final class ConnectionCleanupTracker {
 
     /// Looks at all sockets, and waits for the ends of those that are closed by now.
     ///
-    /// @param own event loop of who waits: the others lie beside it
-    /// @param then runs on any thread, after [#MOST_MS] at the latest
+    /// @param callerLoop event loop of who waits: the others lie beside it
+    /// @param then runs on any thread, after [#MAX_WAIT_MS] at the latest
     void awaitCleanup(EventExecutor callerLoop, Runnable then) {
         EventExecutorGroup parent = callerLoop.parent();
         EventExecutorGroup loops = parent == null ? callerLoop : parent;

@@ -12,7 +12,7 @@ final class ConnectionWindow implements DeliveryWindow {
     private final AtomicBoolean hasWaiters = new AtomicBoolean();
     private final Runnable onOpened;
 
-    /// @param opened runs on any thread when there is room again after somebody was refused
+    /// @param onOpened runs on any thread when there is room again after somebody was refused
     ConnectionWindow(Runnable onOpened) {
         this.onOpened = onOpened;
     }

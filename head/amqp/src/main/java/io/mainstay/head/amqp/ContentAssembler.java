@@ -13,9 +13,10 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-/// Frames of one channel to commands: a method alone, or a publish with its content header and body. Event loop only.
+/// Frames of one channel to commands: a method alone, or a publish with its content header and
+/// body. Event loop only.
 ///
-/// What is half here holds room of its connection: see [HalfMessages].
+/// What is half here holds room of its connection: see [PartialMessageBudget].
 final class ContentAssembler {
 
     private static final int CLASS_BASIC = 60;

@@ -19,7 +19,7 @@ final class DeliverySpans {
         this.traces = traces;
     }
 
-    /// @param method see [MessageTraces#deliver]
+    /// @param method see [MessageSpanFactory#startDelivery]
     /// @param autoAck it is settled already
     void onDelivered(QueueView queue, Delivery delivery, String method, long tag, boolean autoAck) {
         MessageSpan span = traces.startDelivery(queue, delivery, method, tag);

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.RejectedExecutionException;
 
-/// A channel's consumer of direct replies. Event loop only, but for [#reply].
+/// A channel's consumer of direct replies. Event loop only, but for [#onReply].
 final class DirectReplyConsumer implements DirectReplyRouter.Receiver {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectReplyConsumer.class);

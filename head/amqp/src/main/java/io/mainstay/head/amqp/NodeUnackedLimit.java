@@ -5,10 +5,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Deliveries that the channels of a node have in hand together: each takes heap until it is settled, and a consumer without a prefetch limit may never settle one.
-/// Counted in steps of [#STEP] for each channel. Thread-safe.
+/// Deliveries that the channels of a node have in hand together: each takes heap until it is
+/// settled, and a consumer without a prefetch limit may never settle one. Counted in steps of
+/// [#STEP] for each channel. Thread-safe.
 ///
-/// Where they are too many, a channel that has [#LEAST] itself gets no more until it settles some or others do; what it does not get stays in its queue.
+/// Where they are too many, a channel that has [#MIN_PER_CHANNEL] itself gets no more until it
+/// settles some or others do; what it does not get stays in its queue.
 final class NodeUnackedLimit {
 
     static final int STEP = 1_024;

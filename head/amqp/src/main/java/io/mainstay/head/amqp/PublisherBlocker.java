@@ -18,7 +18,7 @@ final class PublisherBlocker {
     private boolean notified;
     private boolean blocked;
 
-    /// @param tellable whether the client wants to know
+    /// @param supportsNotification whether the client wants to know
     PublisherBlocker(PublishAlarm alarm, MethodWriter out, boolean supportsNotification) {
         this.alarm = alarm;
         this.out = out;

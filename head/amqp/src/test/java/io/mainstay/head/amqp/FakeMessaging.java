@@ -71,7 +71,7 @@ final class FakeMessaging implements Messaging, Topology {
         remoteChanges.add(change);
     }
 
-    /// From now on no publish is answered, nor seen by anybody, until [#letPublishesGo].
+    /// From now on no publish is answered, nor seen by anybody, until [#releasePublishes].
     synchronized void holdPublishes() {
         holding = true;
     }

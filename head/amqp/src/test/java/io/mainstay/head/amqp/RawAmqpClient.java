@@ -63,7 +63,8 @@ final class RawAmqpClient implements AutoCloseable {
         }
     }
 
-    /// @param understands whether the client has the capability authentication_failure_close
+    /// @param supportsFailureClose whether the client has the capability
+    ///     authentication_failure_close
     void login(String user, String password, boolean supportsFailureClose) throws IOException {
         FieldTable properties =
                 FieldTable.EMPTY.with(

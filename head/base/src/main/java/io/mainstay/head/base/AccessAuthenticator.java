@@ -10,10 +10,12 @@ import java.util.function.Consumer;
 
 /// Asks the domain `access` who a client is.
 ///
-/// Without users everybody is let in, whatever they send: stock clients send their credentials even where none are needed. With the
-/// first user that ends, on all heads at once and without a restart.
+/// Without users everybody is let in, whatever they send: stock clients send their credentials even
+/// where none are needed. With the first user that ends, on all heads at once and without a
+/// restart.
 ///
-/// @param always credentials are needed even without users: for a node that other machines can reach
+/// @param alwaysRequired credentials are needed even without users: for a node that other machines
+///     can reach
 public record AccessAuthenticator(AccessControl access, boolean alwaysRequired) implements Authenticator {
 
     private static final AuthResult GRANTED_ANONYMOUS = new AuthResult.Granted(ClientPrincipal.ANONYMOUS);

@@ -21,8 +21,8 @@ public interface Authenticator {
         return previous;
     }
 
-    /// The answer that is known without work: called on the event loop, once for each request, and must not block.
-    /// [Verdict.Unsure] if a password must be hashed first.
+    /// The answer that is known without work: called on the event loop, once for each request, and
+    /// must not block. [AuthResult.NeedsFullCheck] if a password must be hashed first.
     AuthResult checkFast(AuthCredentials credentials);
 
     /// The answer that may take its time (a memory-hard hash). Returns at once; `done` is called once, on any thread.

@@ -18,8 +18,8 @@ public interface BrokerDefinitions {
     CompletableFuture<ImportResult> load(byte[] json, String user, Executor loop);
 
     /// @param items how many there were
-    /// @param leftOut sentences on what has no counterpart here
-    /// @param refused sentences on what was refused; the others are in
-    /// @param unreadable what is wrong with the file, empty: nothing; nothing was changed otherwise
+    /// @param skipped sentences on what has no counterpart here
+    /// @param rejected sentences on what was refused; the others are in
+    /// @param parseError what is wrong with the file, empty: nothing; nothing was changed otherwise
     record ImportResult(int items, List<String> skipped, List<String> rejected, String parseError) {}
 }

@@ -42,7 +42,7 @@ public interface ClusterAdmin {
     /// Takes a node out of the cluster for good, unless the others would stand still without it.
     ///
     /// @param node its name or number
-    /// @param losingData also if something is on no other node
+    /// @param allowDataLoss also if something is on no other node
     CompletionStage<Map<String, Object>> remove(String node, boolean allowDataLoss);
 
     /// What would happen if another node took the place of one, and whether it can.
@@ -50,16 +50,18 @@ public interface ClusterAdmin {
     /// @param node its name or number
     CompletionStage<Map<String, Object>> planReplacement(String node);
 
-    /// Has another node take the place of one, which goes when nothing needs it any more; or has it stay after all.
+    /// Has another node take the place of one, which goes when nothing needs it any more; or has it
+    /// stay after all.
     ///
     /// @param node its name or number
-    /// @param losingData also if queues are on this node only
+    /// @param allowDataLoss also if queues are on this node only
     CompletionStage<Map<String, Object>> replace(String node, boolean cancel, boolean allowDataLoss);
 
     /// Has each node lead about the same, by what the raft groups have to do.
     ///
-    /// @param measured how long that is watched
-    /// @param byTurns has each lead as many raft groups as the next one instead, as it is unless somebody asks
+    /// @param measurePeriod how long that is watched
+    /// @param roundRobin has each lead as many raft groups as the next one instead, as it is unless
+    ///     somebody asks
     /// @param dryRun only says what would change
     CompletionStage<Map<String, Object>> rebalance(
             Duration measurePeriod, boolean roundRobin, boolean dryRun);
@@ -69,7 +71,8 @@ public interface ClusterAdmin {
     /// @param from its name or number, and `to` likewise; both empty: what is best
     CompletionStage<Map<String, Object>> planReplicaMove(String from, String to);
 
-    /// Has the copies of queues of one node go to another, see [#copies]. The first keeps them until all are there.
+    /// Has the copies of queues of one node go to another, see [#planReplicaMove]. The first keeps
+    /// them until all are there.
     CompletionStage<Map<String, Object>> moveReplicas(String from, String to);
 
     /// Has the copies that are about to leave a node stay there.

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 /// @param services what domains and other heads offer
 /// @param endpoints of all heads that listen at this moment
 /// @param meters for figures of the head
-/// @param parts takes what a head opens in [HeadFactory#prepare]; ended when all heads are
+/// @param resources takes what a head opens in [HeadFactory#prepare]; ended when all heads are
 public record HeadContext(
         SettingValues settings,
         NodeIdentity node,

@@ -8,9 +8,10 @@ import java.util.List;
 
 /// A port that a head may listen on. Its keys are `<id>.port` and `<id>.enabled`.
 ///
-/// @param id its name in keys, in the ready file and in sentences about it: lower case, words joined by `-`
-/// @param usualPort where the protocol's clients look
-/// @param speaks what it is for, a few words for the reference page
+/// @param id its name in keys, in the ready file and in sentences about it: lower case, words
+///     joined by `-`
+/// @param defaultPort where the protocol's clients look
+/// @param description what it is for, a few words for the reference page
 /// @param tlsOnly whether there is nothing to listen for without a certificate
 public record HeadPort(String id, int defaultPort, String description, boolean tlsOnly) {
 

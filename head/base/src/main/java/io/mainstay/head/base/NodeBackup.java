@@ -11,7 +11,8 @@ public interface NodeBackup {
 
     /// Writes one, on a thread of its own, as it was at one moment.
     ///
-    /// @param to may block, and fails if nobody takes the backup any more; never closed here
-    /// @param ended told `null`, or a failure whose message is a sentence for people; then what was written is no backup
+    /// @param out may block, and fails if nobody takes the backup any more; never closed here
+    /// @param done told `null`, or a failure whose message is a sentence for people; then what was
+    ///     written is no backup
     void write(OutputStream out, Consumer<@Nullable IOException> done);
 }

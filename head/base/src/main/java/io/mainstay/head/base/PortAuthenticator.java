@@ -10,14 +10,15 @@ import java.util.function.Consumer;
 
 /// Asks for a user where a port is closed, and lets everybody in while it is open.
 ///
-/// @param users who a client is
-/// @param closed whether credentials are needed now
-/// @param looks whether credentials are looked at that come without need: true where a caller may do more as somebody, false for
+/// @param delegate who a client is
+/// @param authRequired whether credentials are needed now
+/// @param checksOptionalCredentials whether credentials are looked at that come without need: true
+///     where a caller may do more as somebody, false for
 ///     stock clients, which send theirs wherever they go
 public record PortAuthenticator(Authenticator delegate, BooleanSupplier authRequired, boolean checksOptionalCredentials)
         implements Authenticator {
 
-    /// For a port that users of messaging leave open, see [io.mainstay.access.api.Ports].
+    /// For a port that users of messaging leave open, see [io.mainstay.access.api.PortAuthPolicy].
     public static Authenticator of(HeadContext context, AuthPort port) {
         AccessControl access = context.services().get(AccessControl.class);
         return new PortAuthenticator(

@@ -1,11 +1,12 @@
 package io.mainstay.head.base;
 
-/// What the operating system and the JVM tell of the node's process; all of it is measured. -1: the system does not tell.
+/// What the operating system and the JVM tell of the node's process; all of it is measured. -1: the
+/// system does not tell.
 ///
 /// @param openFiles file descriptors in use, and how many there may be
 /// @param threads in the process, and how many it may have
-/// @param waiting threads of the machine that wait for a processor, of the last minute
-/// @param collections of garbage, and `collectedBytes` what they freed, since the start
+/// @param loadAverage threads of the machine that wait for a processor, of the last minute
+/// @param gcCount of garbage, and `collectedBytes` what they freed, since the start
 /// @param journalBytes written to the journal, with `syncs` and the time that they took
 /// @param memory by kind
 public record ProcessStats(

@@ -40,7 +40,8 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
         chain = List.copyOf(chain);
     }
 
-    /// @param certificateKey what the configuration calls the first file, for sentences; `keyKey` the second
+    /// @param certificateSetting what the configuration calls the first file, for sentences;
+    ///     `keySetting` the second
     public static TlsKeyMaterial read(String certificateSetting, String keySetting, TlsKeyFiles files)
             throws InvalidFileException {
         List<X509Certificate> chain = readCertificates(certificateSetting, files.certificate());

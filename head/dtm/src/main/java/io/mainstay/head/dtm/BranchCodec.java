@@ -16,7 +16,7 @@ interface BranchCodec {
     ///
     /// @param request gets method, path and headers
     /// @return the body
-    /// @throws BadTransException if what is to be sent cannot be sent like this
+    /// @throws InvalidDtmRequestException if what is to be sent cannot be sent like this
     Buffer encodeRequest(BranchCall call, URI uri, RequestOptions request) throws InvalidDtmRequestException;
 
     Future<CallResult> decodeResponse(HttpClientResponse response);

@@ -38,7 +38,7 @@ enum BranchProtocol {
         return dtmName;
     }
 
-    /// @param word empty: `usual`
+    /// @param dtmName empty: `fallback`
     static BranchProtocol of(String dtmName, BranchProtocol fallback) throws InvalidDtmRequestException {
         if (dtmName.isEmpty()) {
             return fallback;

@@ -42,7 +42,7 @@ interface DtmExchange {
         respondWithError(400, "", String.valueOf(invalid.getMessage()));
     }
 
-    /// Answers with what became of a change; `done` goes on if it happened.
+    /// Answers with what became of a change; `onDone` goes on if it happened.
     default void onOutcome(TransactionOutcome outcome, Consumer<TransactionOutcome.Done> onDone) {
         switch (outcome) {
             case TransactionOutcome.Done applied -> onDone.accept(applied);

@@ -14,7 +14,7 @@ final class DtmGrpcConverter {
 
     private DtmGrpcConverter() {}
 
-    /// `DtmRequest`:
+    /// `DtmHttpExchange`:
     ///
     /// ```
     /// 1 gid | 2 type | 3 options | 4 custom data | 5 payloads | 6 question | 7 steps, JSON | 8 extra | 9 reason

@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /// Who called a method of dtm's gRPC service.
 ///
-/// @param reply the message for an answer
+/// @param encoder the message for an answer
 record DtmGrpcExchange(
         HttpServerRequest request, ClientPrincipal principal, Function<Map<String, Object>, Buffer> encoder)
         implements DtmExchange {

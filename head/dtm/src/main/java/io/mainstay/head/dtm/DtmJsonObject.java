@@ -20,7 +20,7 @@ record DtmJsonObject(ObjectNode object) {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
-    /// @param what it is, for the sentence
+    /// @param label it is, for the sentence
     static DtmJsonObject parse(String label, byte[] json) throws InvalidDtmRequestException {
         try {
             return of(label, MAPPER.readTree(json));

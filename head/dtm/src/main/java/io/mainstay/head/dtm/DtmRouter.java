@@ -14,8 +14,9 @@ import io.vertx.core.http.HttpServerRequest;
 
 import java.util.List;
 
-/// From a request to its call, in this order: the name it asks for ([HostCheck]), whether a page of another site sent it, who it is, which call it means, and
-/// whether its sender may do that.
+/// From a request to its call, in this order: the name it asks for ([HostHeaderCheck]), whether a
+/// page of another site sent it, who it is, which call it means, and whether its sender may do
+/// that.
 final class DtmRouter implements Handler<HttpServerRequest> {
 
     private final RouteTable<DtmRoute> routes;

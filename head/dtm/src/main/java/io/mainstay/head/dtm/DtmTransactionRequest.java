@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /// What a client sends about a transaction, in the form of dtm. Times are in seconds there.
 ///
-/// @param waits whether the client wants to be answered at the end
+/// @param waitsForResult whether the client wants to be answered at the end
 record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, boolean waitsForResult) {
 
     private static final long MAX_SECONDS = 365L * 86_400;
@@ -29,8 +29,8 @@ record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, bool
     private static final Predicate<String> HEADER_VALUE =
             Pattern.compile("[\\x20-\\x7E\\t]*").asMatchPredicate();
 
-    /// @param usual what a transaction has that says nothing else
-    /// @param spoken how branches are called where nothing else is said
+    /// @param defaults what a transaction has that says nothing else
+    /// @param defaultProtocol how branches are called where nothing else is said
     static DtmTransactionRequest read(DtmJsonObject fields, TransactionPolicy defaults, String user, BranchProtocol defaultProtocol)
             throws InvalidDtmRequestException {
         String type = fields.string("trans_type");

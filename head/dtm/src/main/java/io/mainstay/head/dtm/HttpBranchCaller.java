@@ -28,8 +28,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// Calls branches over HTTP, as dtm does: plainly, by JSON-RPC or by gRPC, see [Protocol]. Addresses are `http://`, `https://`, or `lb://service/path` for a service of the
-/// registry; `jsonrpc+` may stand in front of each. Those of gRPC are `grpc://host:port/package.Service/Method`.
+/// Calls branches over HTTP, as dtm does: plainly, by JSON-RPC or by gRPC, see [BranchProtocol].
+/// Addresses are `http://`, `https://`, or `lb://service/path` for a service of the registry;
+/// `jsonrpc+` may stand in front of each. Those of gRPC are
+/// `grpc://host:port/package.Service/Method`.
 final class HttpBranchCaller implements BranchCaller, AutoCloseable {
 
     /// Calls under way to one address; others wait for their turn, without a limit of time.

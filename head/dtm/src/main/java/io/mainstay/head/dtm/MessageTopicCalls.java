@@ -54,7 +54,7 @@ final class MessageTopicCalls {
         topics.delete(PathSegments.of(path == null ? "" : path).getLast(), responder(request));
     }
 
-    /// What gRPC's clients send, with the fields that [GrpcMessages#topic] names.
+    /// What gRPC's clients send, with the fields that [DtmGrpcConverter#topic] names.
     void subscribe(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
         DtmJsonObject fields = DtmJsonObject.parse("the message", json);
         subscribe(exchange, fields.string("topic"), fields.string("url"), fields.string("remark"));

@@ -28,7 +28,7 @@ final class ProtobufMessage {
 
     private ProtobufMessage() {}
 
-    /// @throws BadTransException if it is no message
+    /// @throws InvalidDtmRequestException if it is no message
     static ProtobufMessage read(ByteBuffer in) throws InvalidDtmRequestException {
         ProtobufMessage fields = new ProtobufMessage();
         try {

@@ -11,7 +11,7 @@ record QueueAddress(String vhost, String exchange, String routingKey) {
 
     static final String SCHEME = "queue";
 
-    /// The payload is a whole message with its properties, see [HeldBranches].
+    /// The payload is a whole message with its properties, see [HalfMessageTransactions].
     static final String MESSAGE_SCHEME = "message";
 
     private static final String SCHEME_SEPARATOR = "://";
@@ -48,7 +48,7 @@ record QueueAddress(String vhost, String exchange, String routingKey) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /// As [#of] reads it.
+    /// As [#parse] reads it.
     String format(String scheme) {
         return scheme
                 + SCHEME_SEPARATOR

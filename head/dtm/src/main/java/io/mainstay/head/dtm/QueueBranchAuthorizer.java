@@ -18,7 +18,7 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
     /// RabbitMQ's name of the default exchange where permissions look at it.
     private static final String DEFAULT_EXCHANGE = "amq.default";
 
-    /// @throws BadTransException if not
+    /// @throws InvalidDtmRequestException if not
     void check(ClientPrincipal principal, String checkTarget, List<TransactionBranch> branches) throws InvalidDtmRequestException {
         check(principal, checkTarget);
         for (TransactionBranch branch : branches) {

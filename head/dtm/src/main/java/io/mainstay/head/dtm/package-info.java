@@ -1,5 +1,7 @@
-/// dtm's protocols: transactions as clients of dtm begin and decide them, and the calls to their branches. Start at [DtmHead]; what a client says is in
-/// [TransJson], what is done about it in [Decisions], the ways there in [DtmCalls], [JsonRpcCalls] and [GrpcDoor], and the calls to branches in [HttpBranches].
+/// dtm's protocols: transactions as clients of dtm begin and decide them, and the calls to their
+/// branches. Start at [DtmHead]; what a client says is in [DtmTransactionRequest], what is done
+/// about it in [DtmTransactionHandler], the ways there in [DtmCalls], [JsonRpcCalls] and
+/// [DtmGrpcRouter], and the calls to branches in [HttpBranchCaller].
 @NullMarked
 package io.mainstay.head.dtm;
 

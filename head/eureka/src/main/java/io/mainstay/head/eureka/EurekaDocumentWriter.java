@@ -9,7 +9,7 @@ import java.util.List;
 /// Puts encoded instances together to the documents that clients fetch.
 final class EurekaDocumentWriter {
 
-    /// @param encoded by [Form#encode]
+    /// @param encoded by [EurekaFormat#encode]
     record EncodedInstance(byte[] encoded, Kind kind) {}
 
     record EncodedApp(String name, List<EncodedInstance> instances) {}

@@ -35,8 +35,10 @@ public final class EurekaHead implements Head {
 
     /// Listens; returns when clients are served.
     ///
-    /// @param peers the registry, and the Eureka servers that are told of its changes; they stay the caller's
-    /// @param vertx event loops of the node, from [io.mainstay.head.web.EventLoops]; they stay the caller's
+    /// @param peers the registry, and the Eureka servers that are told of its changes; they stay
+    ///     the caller's
+    /// @param vertx event loops of the node, from [io.mainstay.head.web.HttpEventLoops]; they stay
+    ///     the caller's
     public static EurekaHead start(
             EurekaHeadConfig config,
             EurekaPeerBridge peers,

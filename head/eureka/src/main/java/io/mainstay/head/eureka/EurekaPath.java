@@ -8,11 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// What a request's path names. `/eureka` and `/eureka/v2` are the same, and so is a path with one more `/` at its end. They are the
-/// namespace `default`; `/ns/{namespace}` before them says another one.
+/// What a request's path names. `/eureka` and `/eureka/v2` are the same, and so is a path with one
+/// more `/` at its end. They are the namespace `default`; `/ns/{namespace}` before them says
+/// another one.
 ///
 /// @param namespace the name is good; `default` where the path has none
-/// @param call which resource
+/// @param resource which resource
 /// @param app service name in upper case, empty if the resource has none
 /// @param id instance id, virtual address or batch name; empty if the resource has none
 record EurekaPath(String namespace, Resource resource, String app, String id) {

@@ -21,7 +21,7 @@ final class EurekaPeerOutbox {
     /// What is beyond is dropped: beats come again, and a peer that does not know an instance at its next beat gets it whole.
     static final int MAX_ENTRIES = 250_000;
 
-    /// @param what a sum of the constants above; [#CANCEL] stands alone
+    /// @param flags a sum of the constants above; [#CANCEL] stands alone
     /// @param stampMs of a cancellation the owner's stamp of the registration that it ended
     record Entry(int flags, long stampMs) {
         boolean has(int mask) {

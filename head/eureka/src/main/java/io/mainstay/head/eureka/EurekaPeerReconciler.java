@@ -26,8 +26,8 @@ import java.util.Set;
 final class EurekaPeerReconciler {
     private static final Logger LOG = LoggerFactory.getLogger(EurekaPeerReconciler.class);
 
-    /// @param there instances of the peer; `taken` of them were new or newer for us
-    /// @param owed of our own instances are missing or older there
+    /// @param remoteInstances instances of the peer; `imported` of them were new or newer for us
+    /// @param queued of our own instances are missing or older there
     record Result(int remoteInstances, int imported, int queued) {}
 
     private final ServiceRegistry inbound;

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// The way to one peer: compares registries when the peer comes (back), then sends what its outbox holds, in batches.
+/// The way to one peer: compares registries when the peer comes (back), then sends what its outbox
+/// holds, in batches.
 ///
-/// Everything happens in [#turn()], called on one thread. A peer that fails is tried again after one second, then after twice as long each time
-/// up to five seconds: what registers here is unknown there until then, and one call in five seconds costs nobody anything.
+/// Everything happens in [#tick()], called on one thread. A peer that fails is tried again after
+/// one second, then after twice as long each time up to five seconds: what registers here is
+/// unknown there until then, and one call in five seconds costs nobody anything.
 final class EurekaPeerReplicator {
     private static final Logger LOG = LoggerFactory.getLogger(EurekaPeerReplicator.class);
 

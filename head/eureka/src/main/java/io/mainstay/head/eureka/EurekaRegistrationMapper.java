@@ -12,9 +12,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/// From a client's document to a registration. The checks and their sentences are those of Netflix's server, in its order.
+/// From a client's document to a registration. The checks and their sentences are those of
+/// Netflix's server, in its order.
 ///
-/// What only Eureka knows goes into the attributes under `eureka.` and its name; [InstanceFields] finds it there.
+/// What only Eureka knows goes into the attributes under `eureka.` and its name;
+/// [EurekaInstanceFields] finds it there.
 final class EurekaRegistrationMapper {
 
     static final String ATTRIBUTE_PREFIX = "eureka.";
@@ -48,7 +50,7 @@ final class EurekaRegistrationMapper {
     private EurekaRegistrationMapper() {}
 
     /// @param app service name of the path, in upper case
-    /// @param copy whether a peer sent it rather than its owner
+    /// @param replicated whether a peer sent it rather than its owner
     static InstanceRegistration toRegistration(
             InstanceDocument document, String namespace, String app, boolean replicated)
             throws InvalidEurekaInputException {

@@ -17,13 +17,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What one [Form] needs: each instance encoded once for each of its revisions, the last full body and the last delta.
+/// What one [EurekaFormat] needs: each instance encoded once for each of its revisions, the last
+/// full body and the last delta.
 ///
-/// A body is built from one view alone, so its hash is the one of exactly these instances. Thread-safe. Two threads may build the same body at
-/// the same time; both are right.
+/// A body is built from one view alone, so its hash is the one of exactly these instances.
+/// Thread-safe. Two threads may build the same body at the same time; both are right.
 final class EurekaResponseCache {
 
-    /// A full body of more instances than this is built at most every [#FULL_EVERY_NANOS] while the registry changes.
+    /// A full body of more instances than this is built at most every
+    /// [#FULL_REBUILD_INTERVAL_NANOS] while the registry changes.
     static final int SMALL_REGISTRY_INSTANCES = 200;
 
     private static final long FULL_REBUILD_INTERVAL_NANOS = 500_000_000L;

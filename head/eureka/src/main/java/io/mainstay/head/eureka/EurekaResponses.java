@@ -15,7 +15,8 @@ final class EurekaResponses {
 
     private EurekaResponses() {}
 
-    /// The status of a change; `done` is what success is called for this call (204 for a registration, 200 otherwise).
+    /// The status of a change; `successStatus` is what success is called for this call (204 for a
+    /// registration, 200 otherwise).
     static int status(ChangeOutcome outcome, int successStatus) {
         return switch (outcome) {
             case ChangeOutcome.Done ignored -> successStatus;

@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// One instance as a client wrote it, flat: the readers of JSON and XML put texts under paths, [RegistrationMapping] gives them types.
+/// One instance as a client wrote it, flat: the readers of JSON and XML put texts under paths,
+/// [EurekaRegistrationMapper] gives them types.
 ///
-/// A path is `hostName`, `leaseInfo.durationInSecs`, `port.$`, `dataCenterInfo.@class`. Unknown paths are dropped: newer clients may send more.
+/// A path is `hostName`, `leaseInfo.durationInSecs`, `port.$`, `dataCenterInfo.@class`. Unknown
+/// paths are dropped: newer clients may send more.
 final class InstanceDocument {
 
     private static final Set<String> KNOWN_PATHS =

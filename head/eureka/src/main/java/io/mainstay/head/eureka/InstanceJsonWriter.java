@@ -10,10 +10,11 @@ import tools.jackson.core.json.JsonFactory;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/// An instance as JSON in Netflix's legacy shape and order of fields; time stamps and booleans are texts there. Not one field may be added:
-/// Spring's decoder fails on it.
+/// An instance as JSON in Netflix's legacy shape and order of fields; time stamps and booleans are
+/// texts there. Not one field may be added: Spring's decoder fails on it.
 ///
-/// The bytes end before `actionType`, the one field that differs from answer to answer; [Form] puts it behind them.
+/// The bytes end before `actionType`, the one field that differs from answer to answer;
+/// [EurekaFormat] puts it behind them.
 final class InstanceJsonWriter {
 
     private static final JsonFactory FACTORY = new JsonFactory();

@@ -6,8 +6,8 @@ import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/// An instance as XML in the shape of Netflix's XStream codec, indented as a member of `applications`. Ends before `actionType`, as
-/// [InstanceJson].
+/// An instance as XML in the shape of Netflix's XStream codec, indented as a member of
+/// `applications`. Ends before `actionType`, as [InstanceJsonWriter].
 final class InstanceXmlWriter {
 
     private static final String INDENT = "      ";

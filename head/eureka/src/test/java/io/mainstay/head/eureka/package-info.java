@@ -1,4 +1,5 @@
-/// The head against its clients. Start with [EurekaHeadTest]; [StockTransportsTest] lets Netflix's and Spring's code judge.
+/// The head against its clients. Start with [EurekaHeadTest]; [EurekaStockTransportsTest] lets
+/// Netflix's and Spring's code judge.
 @NullMarked
 package io.mainstay.head.eureka;
 

@@ -58,7 +58,7 @@ final class CircuitBreakerRegistry {
             this.failed = new BitSet(filter.windowSize());
         }
 
-        /// Whether a call may go on. One that may must be told of by [#ended].
+        /// Whether a call may go on. One that may must be told of by [#recordResult].
         synchronized boolean tryAcquire() {
             if (state == State.OPEN && openUntilNanos - clock.nanoTime() <= 0) {
                 transitionTo(State.HALF_OPEN);

@@ -31,8 +31,8 @@ final class ClientTrustManager extends X509ExtendedTrustManager {
         this.crls = crls;
     }
 
-    /// @param authorities PEM file with their certificates
-    /// @param revoked PEM file with their lists; `null`: nothing is revoked
+    /// @param trustedCas PEM file with their certificates
+    /// @param crls PEM file with their lists; `null`: nothing is revoked
     static ClientTrustManager of(Path trustedCas, @Nullable Path crls) throws TlsKeyMaterial.InvalidFileException {
         List<X509Certificate> certificates =
                 TlsKeyMaterial.readCertificates(GatewayHeadFactory.CLIENT_CA.key(), trustedCas);

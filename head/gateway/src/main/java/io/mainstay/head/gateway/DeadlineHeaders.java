@@ -28,8 +28,8 @@ final class DeadlineHeaders {
 
     /// For an answer to begin; [#NONE]: for ever.
     ///
-    /// @param told see [#told]
-    /// @param spentMs since the request came
+    /// @param callerTimeoutMs see [#callerTimeoutMs]
+    /// @param elapsedMs since the request came
     static long remainingMs(long callerTimeoutMs, Route route, long elapsedMs) {
         long remaining = callerTimeoutMs < 0 ? NONE : callerTimeoutMs - elapsedMs;
         if (route.totalTimeoutMs() > 0) {
@@ -52,7 +52,7 @@ final class DeadlineHeaders {
 
     /// Tells the next service.
     ///
-    /// @param leftMs as it is now; [#NONE]: nothing is told
+    /// @param remainingMs as it is now; [#NONE]: nothing is told
     /// @param attempt how often this gateway has sent the request, from 1 on
     static void writeHeaders(HeaderFields fields, long remainingMs, int attempt) {
         if (remainingMs != NONE) {

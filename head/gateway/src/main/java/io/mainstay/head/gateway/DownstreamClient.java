@@ -35,7 +35,7 @@ interface DownstreamClient {
 
     /// The answer is complete.
     ///
-    /// @param keeps whether another request may follow
+    /// @param keepAlive whether another request may follow
     void onResponseComplete(boolean keepAlive);
 
     /// Breaks off within an answer, so that nobody takes it for a whole one.

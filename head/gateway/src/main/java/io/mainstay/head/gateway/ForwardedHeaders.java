@@ -23,7 +23,7 @@ final class ForwardedHeaders {
 
     private ForwardedHeaders() {}
 
-    /// @param original path that the client asked for
+    /// @param originalPath path that the client asked for
     static void write(GatewayRequest request, Router router, DownstreamClient from, String originalPath) {
         String client = from.address();
         HeaderFields fields = request.fields();

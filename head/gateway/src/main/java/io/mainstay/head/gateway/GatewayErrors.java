@@ -20,7 +20,7 @@ final class GatewayErrors {
         return of(404, "no-route", "no route fits " + method + " " + path, null);
     }
 
-    /// @param who the service and its instance, as far as one was asked
+    /// @param target the service and its instance, as far as one was asked
     static DirectResponse of(UpstreamFailure failure, String target, String routeId) {
         return of(
                 failure.cause().status(),

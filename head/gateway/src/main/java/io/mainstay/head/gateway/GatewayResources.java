@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// @param gateway its routes
 /// @param cache answers that routes keep
 /// @param breakers by the names of their circuit breakers
-/// @param copies requests to [Shadow]s under way
-/// @param running requests of all clients under way
-/// @param upstreams what the connections to services share
+/// @param mirrorsInFlight requests to [MirrorRequest]s under way
+/// @param requestsInFlight requests of all clients under way
+/// @param poolContext what the connections to services share
 record GatewayResources(
         Gateway gateway,
         UpstreamLoadBalancer balancer,

@@ -43,7 +43,7 @@ final class GzipEncoder implements AutoCloseable {
     private ByteBuf pending;
     private final FastGzipStream compressor;
 
-    /// @param live whether each piece must be readable as soon as it is here
+    /// @param flushEachChunk whether each piece must be readable as soon as it is here
     GzipEncoder(ByteBufAllocator allocator, boolean flushEachChunk) {
         this.allocator = allocator;
         this.flushEachChunk = flushEachChunk;
@@ -56,7 +56,7 @@ final class GzipEncoder implements AutoCloseable {
         }
     }
 
-    /// @param piece released here
+    /// @param chunk released here
     /// @return the caller's; may be empty
     ByteBuf compress(ByteBuf chunk) {
         try {

@@ -38,7 +38,7 @@ final class JwksCache implements TokenValidator, AutoCloseable {
     private static final Pattern JWKS_URI = Pattern.compile("\"jwks_uri\"\\s*:\\s*\"([^\"]+)\"");
 
     /// @param keys `null`: they could not be fetched yet
-    /// @param fetched completes when the fetch that began at `askedNanos` has ended
+    /// @param fetched completes when the fetch that began at `fetchStartNanos` has ended
     private record CacheEntry(
             @Nullable JwkSet keys, long fetchStartNanos, CompletableFuture<Boolean> fetched) {}
 

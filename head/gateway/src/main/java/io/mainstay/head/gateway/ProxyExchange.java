@@ -351,7 +351,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         return resources.clock().nanoTime() - startNanos;
     }
 
-    /// @param whole whether the client has got all of it
+    /// @param delivered whether the client has got all of it
     void complete(int status, boolean delivered) {
         if (finished) {
             return;

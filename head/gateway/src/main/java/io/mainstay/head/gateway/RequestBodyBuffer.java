@@ -27,13 +27,13 @@ final class RequestBodyBuffer {
     private @Nullable CompletableFuture<byte @Nullable []> aggregation;
 
     /// @param chunked whether its length is not known in advance
-    /// @param keeps whether the request may be sent again
+    /// @param retainForRetry whether the request may be sent again
     RequestBodyBuffer(boolean chunked, boolean retainForRetry) {
         this.chunked = chunked;
         this.retainForRetry = retainForRetry;
     }
 
-    /// @param piece the body's to release
+    /// @param chunk the body's to release
     void add(ByteBuf chunk) {
         UpstreamChannel channel = upstream;
         if (channel == null) {
@@ -56,7 +56,7 @@ final class RequestBodyBuffer {
 
     /// Keeps all of it here until it is complete. Before there is a connection.
     ///
-    /// @param mostBytes above it there is `null` in the answer
+    /// @param maxBytes above it there is `null` in the answer
     CompletableFuture<byte @Nullable []> aggregate(int maxBytes) {
         aggregationLimit = Math.max(aggregationLimit, maxBytes);
         if (bufferedBytes > maxBytes) {

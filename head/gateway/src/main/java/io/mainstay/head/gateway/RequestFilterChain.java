@@ -18,7 +18,7 @@ final class RequestFilterChain {
         /// Whether the request still takes this way: its client may be gone.
         boolean isActive(FilterContext call);
 
-        /// @param own what ends the request here; `null`: it goes on
+        /// @param localResponse what ends the request here; `null`: it goes on
         void onRequestFiltered(FilterContext call, @Nullable DirectResponse localResponse);
     }
 

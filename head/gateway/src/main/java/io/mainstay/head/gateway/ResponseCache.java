@@ -52,7 +52,7 @@ final class ResponseCache {
         return (clock.nanoTime() - cached.storedAtNanos) / 1_000_000;
     }
 
-    /// @param mostMs its age
+    /// @param maxAgeMs its age
     @Nullable CachedResponse find(String route, CacheKey request, long maxAgeMs) {
         RouteCache routeCache = routes.get(route);
         if (routeCache == null) {

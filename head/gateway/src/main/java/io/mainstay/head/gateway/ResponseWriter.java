@@ -19,10 +19,10 @@ interface ResponseWriter {
 
     void writeInterim(ResponseHead interim);
 
-    /// @param from the head as the service sent it
+    /// @param upstreamHead the head as the service sent it
     void writeHead(GatewayResponse response, ResponseHead upstreamHead);
 
-    /// @param piece released when it is written
+    /// @param chunk released when it is written
     void writeBody(ByteBuf chunk);
 
     void finish(HeaderFields trailers);

@@ -74,7 +74,7 @@ final class RouteContext {
                 : service + " (" + instance + ")";
     }
 
-    /// Who must hear of the answer; see [Call#takeKeeper].
+    /// Who must hear of the answer; see [FilterContext#takeRecorder].
     @Nullable IdempotencyRecorder takeRecorder() {
         return call.takeRecorder();
     }
@@ -117,7 +117,7 @@ final class RouteContext {
     }
 
     /// @param status of the answer; 0: there was none
-    /// @param nanos since the request came
+    /// @param elapsedNanos since the request came
     void close(int status, long elapsedNanos) {
         cancelTimer();
         route.metrics().onRequestEnd(status, elapsedNanos);

@@ -43,7 +43,7 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
 
     private record Entry(String stamp, List<String> hostNames, @Nullable SslContext context) {}
 
-    /// @param usual for names that no certificate bears
+    /// @param defaultContext for names that no certificate bears
     private record Table(Map<String, SslContext> byHostName, @Nullable SslContext defaultContext) {}
 
     private final @Nullable TlsKeyFiles nodeKeys;
@@ -53,9 +53,10 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
     private final Map<TlsKeyFiles, Entry> entries = new LinkedHashMap<>();
     private volatile Table table = new Table(Map.of(), null);
 
-    /// @param own for names that no other certificate bears
-    /// @param clients PEM file with authorities of clients; `null`: those are not asked for certificates
-    /// @param revoked PEM file with lists of what those authorities have revoked; `null`: nothing
+    /// @param nodeKeys for names that no other certificate bears
+    /// @param clientCaFile PEM file with authorities of clients; `null`: those are not asked for
+    ///     certificates
+    /// @param crlFile PEM file with lists of what those authorities have revoked; `null`: nothing
     SniCertificateStore(
             @Nullable TlsKeyFiles nodeKeys,
             @Nullable Path directory,

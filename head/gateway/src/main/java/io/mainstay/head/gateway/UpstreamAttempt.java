@@ -12,7 +12,8 @@ import io.netty.util.concurrent.ScheduledFuture;
 
 import org.jspecify.annotations.Nullable;
 
-/// One instance that is asked for a [Delivery]. What comes after its end belongs to nobody.
+/// One instance that is asked for a [UpstreamDispatcher]. What comes after its end belongs to
+/// nobody.
 final class UpstreamAttempt implements UpstreamListener {
 
     private final BackendInstance backend;
@@ -31,7 +32,7 @@ final class UpstreamAttempt implements UpstreamListener {
         this.handler = handler;
     }
 
-    /// @param mostMs for an answer to begin; 0: for ever
+    /// @param timeoutMs for an answer to begin; 0: for ever
     void start(long timeoutMs, DownstreamClient client) {
         backend.onRequestStarted();
         if (timeoutMs > 0) {

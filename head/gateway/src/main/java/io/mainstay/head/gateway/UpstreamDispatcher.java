@@ -48,10 +48,12 @@ final class UpstreamDispatcher {
     }
 
     /// @param host what the service sees as `Host`; empty: its own address
-    /// @param upgrades whether the connection shall become a WebSocket
-    /// @param hops whether the request has fields that end with the client's connection
-    /// @param leftMs for an answer to begin; [Deadline#NONE]: for ever
-    /// @param resent whether somebody before this gateway sends the request again if it fails
+    /// @param upgrade whether the connection shall become a WebSocket
+    /// @param hasHopByHopHeaders whether the request has fields that end with the client's
+    ///     connection
+    /// @param remainingMs for an answer to begin; [DeadlineHeaders#NONE]: for ever
+    /// @param callerRetries whether somebody before this gateway sends the request again if it
+    ///     fails
     record Spec(
             GatewayRequest request,
             Route route,

@@ -55,7 +55,7 @@ final class UpstreamRequest {
         return originalPath;
     }
 
-    /// For the answer to begin, in milliseconds; [Deadline#NONE]: for ever.
+    /// For the answer to begin, in milliseconds; [DeadlineHeaders#NONE]: for ever.
     long timeoutMs(Route route, long elapsedNanos) {
         return Math.max(0, DeadlineHeaders.remainingMs(callerTimeoutMs, route, elapsedNanos / 1_000_000));
     }
@@ -86,7 +86,7 @@ final class UpstreamRequest {
                 handler);
     }
 
-    /// Undoes [ForwardedFields#write], so that a fallback counts this gateway as one hop only.
+    /// Undoes [ForwardedHeaders#write], so that a fallback counts this gateway as one hop only.
     void restoreForwardedHeaders() {
         if (savedForwarded != null) {
             ForwardedHeaders.restore(request.fields(), savedForwarded);

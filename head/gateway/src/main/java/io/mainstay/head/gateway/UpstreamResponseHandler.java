@@ -10,7 +10,8 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-/// The answer of a service, on its way to the client of an [Exchange]. What the gateway answers itself does not come here.
+/// The answer of a service, on its way to the client of an [ProxyExchange]. What the gateway
+/// answers itself does not come here.
 final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandler {
 
     private final ProxyExchange exchange;

@@ -36,8 +36,9 @@ final class UpstreamTlsContextCache {
     private final @Nullable Path certificateDirectory;
     private final Map<String, CachedContext> contexts = new ConcurrentHashMap<>();
 
-    /// @param authorities PEM file with further certificates to trust
-    /// @param certificates folder with those that the gateway shows to services: `NAME.crt` and `NAME.key`
+    /// @param caFile PEM file with further certificates to trust
+    /// @param certificateDirectory folder with those that the gateway shows to services: `NAME.crt`
+    ///     and `NAME.key`
     UpstreamTlsContextCache(@Nullable Path caFile, @Nullable Path certificateDirectory) {
         this.caFile = caFile;
         this.certificateDirectory = certificateDirectory;

@@ -32,7 +32,7 @@ final class ZnodeTokenBucketStore implements SharedTokenBuckets {
         this.clock = clock;
     }
 
-    /// @param thousandths of tokens
+    /// @param milliTokens of tokens
     record Bucket(long milliTokens, long updatedAtMs) {
 
         byte[] bytes() {

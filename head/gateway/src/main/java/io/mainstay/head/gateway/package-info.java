@@ -1,4 +1,5 @@
-/// The gateway's port: HTTP between clients and services. Start with [ClientConnection], then [Exchange].
+/// The gateway's port: HTTP between clients and services. Start with [Http1ClientConnection], then
+/// [ProxyExchange].
 @NullMarked
 package io.mainstay.head.gateway;
 

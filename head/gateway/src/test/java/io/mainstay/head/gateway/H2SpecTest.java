@@ -11,8 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The published cases for servers of HTTP/2, strict ones included: `-Dmainstay.h2spec=` names the program `h2spec`, which no package has; its source builds with Go. [StreamFaultsTest] has what
-/// it found, and runs everywhere.
+/// The published cases for servers of HTTP/2, strict ones included: `-Dmainstay.h2spec=` names the
+/// program `h2spec`, which no package has; its source builds with Go. [Http2ProtocolErrorsTest] has
+/// what it found, and runs everywhere.
 ///
 /// | case that does not pass | why |
 /// |---|---|

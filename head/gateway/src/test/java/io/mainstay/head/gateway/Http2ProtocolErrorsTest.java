@@ -92,7 +92,7 @@ class Http2ProtocolErrorsTest {
         to.writeBytes(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /// @return error code that the stream ended with, or [#ANSWERED]
+    /// @return error code that the stream ended with, or [#RESPONDED]
     private int awaitStreamEnd(int stream) throws IOException {
         while (true) {
             int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();

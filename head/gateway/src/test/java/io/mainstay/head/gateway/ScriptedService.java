@@ -82,7 +82,7 @@ final class ScriptedService implements AutoCloseable {
         return "http://127.0.0.1:" + port();
     }
 
-    /// Heads of the requests that came, up to [#MOST_HEADS].
+    /// Heads of the requests that came, up to [#MAX_HEADS].
     List<String> heads() {
         return List.copyOf(heads);
     }

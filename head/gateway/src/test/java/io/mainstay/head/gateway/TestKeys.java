@@ -20,7 +20,7 @@ final class TestKeys {
 
     private final Path directory;
 
-    /// @param folder gets all files
+    /// @param directory gets all files
     TestKeys(Path directory) {
         this.directory = directory;
     }
@@ -71,7 +71,7 @@ final class TestKeys {
         return store;
     }
 
-    /// Writes a list of what `by` has revoked.
+    /// Writes a list of what `issuer` has revoked.
     void revoke(String issuer, String serial, Path list) throws IOException, InterruptedException {
         keytool("-gencrl", "-rfc", "-alias", issuer, "-id", serial, "-file", list.toString());
     }

@@ -8,7 +8,7 @@ final class FrameRejectedException extends Exception {
 
     private final transient Status status;
 
-    /// @param sentence what was wrong and what is allowed
+    /// @param message what was wrong and what is allowed
     FrameRejectedException(Status code, String message) {
         super(message);
         this.status = code.withDescription(message);

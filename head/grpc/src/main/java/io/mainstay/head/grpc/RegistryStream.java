@@ -52,8 +52,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
 
     /// What all streams of a head share.
     ///
-    /// @param pending streams that have not said hello
-    /// @param open those that were let in
+    /// @param pendingHellos streams that have not said hello
+    /// @param openStreams those that were let in
     record Context(
             GrpcHeadConfig config,
             ServiceRegistry registry,

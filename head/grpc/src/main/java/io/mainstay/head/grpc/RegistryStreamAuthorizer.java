@@ -48,7 +48,7 @@ final class RegistryStreamAuthorizer {
         };
     }
 
-    /// @param then called once, at once or on the thread that hashed the password
+    /// @param callback called once, at once or on the thread that hashed the password
     void authenticate(Consumer<AuthResult> callback) {
         // Read first: a change that comes now is asked for again.
         long revision = authenticator.revision();

@@ -57,7 +57,7 @@ final class GrpcRegistryTestClient implements AutoCloseable {
     }
 
     /// @param authorization value of the metadata; empty: none
-    /// @param greedy false: a client that does not read until [#read] is called
+    /// @param autoRead false: a client that does not read until [#read] is called
     GrpcRegistryTestClient(int port, String authorization, boolean autoRead) {
         this.autoRead = autoRead;
         channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();

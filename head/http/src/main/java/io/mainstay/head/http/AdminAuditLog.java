@@ -12,7 +12,8 @@ final class AdminAuditLog {
 
     private AdminAuditLog() {}
 
-    /// @param what the change with the names that the client gave; control characters are replaced, so that no name forges a line
+    /// @param action the change with the names that the client gave; control characters are
+    ///     replaced, so that no name forges a line
     static void log(ClientPrincipal principal, String action, Object outcome) {
         if (LOG.isInfoEnabled()) {
             LOG.info(

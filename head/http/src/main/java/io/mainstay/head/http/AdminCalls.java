@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/// From a request to its call, in this order: the name it asks for ([HostCheck]), the files of the console, who it is, whether a page
-/// of another site sent it, which call it means, and whether its sender may do that ([Right]).
+/// From a request to its call, in this order: the name it asks for ([HostHeaderCheck]), the files
+/// of the console, who it is, whether a page of another site sent it, which call it means, and
+/// whether its sender may do that ([AdminPermission]).
 final class AdminCalls implements Handler<HttpServerRequest> {
 
     /// Whatever it says, it says that our page sent the request.

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /// A call that was found and is allowed. On the connection's event loop only.
 ///
-/// @param names what stands in the path where the route has names in braces, decoded
+/// @param pathParams what stands in the path where the route has names in braces, decoded
 record AdminRequest(HttpServerRequest http, ClientPrincipal principal, List<String> pathParams) {
 
     /// What is done with a body after it has come.
@@ -36,8 +36,8 @@ record AdminRequest(HttpServerRequest http, ClientPrincipal principal, List<Stri
 
     /// A number of the query.
     ///
-    /// @param absent what it is if the query does not say
-    /// @throws BadRequestException if it is not 1 to `most`
+    /// @param defaultValue what it is if the query does not say
+    /// @throws BadRequestException if it is not 1 to `max`
     int query(String name, int defaultValue, int max) throws BadRequestException {
         String value = query(name, "" + defaultValue);
         try {

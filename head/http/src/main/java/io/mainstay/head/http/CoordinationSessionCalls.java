@@ -22,7 +22,7 @@ final class CoordinationSessionCalls {
 
     private final Supplier<@Nullable ZooKeeperAdminCommands> serverCommands;
 
-    /// @param clients know the addresses of sessions
+    /// @param serverCommands know the addresses of sessions
     CoordinationSessionCalls(Supplier<@Nullable ZooKeeperAdminCommands> serverCommands) {
         this.serverCommands = serverCommands;
     }

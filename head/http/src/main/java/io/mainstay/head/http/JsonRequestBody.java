@@ -16,8 +16,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// A JSON object that a client sent, taken field by field. What is missing, unknown, twice there or of another type gets a
-/// sentence; in the end [#noOthers] refuses the fields that nobody asked for, so that a slip of the pen is no silent default.
+/// A JSON object that a client sent, taken field by field. What is missing, unknown, twice there or
+/// of another type gets a sentence; in the end [#rejectUnknownFields] refuses the fields that
+/// nobody asked for, so that a slip of the pen is no silent default.
 final class JsonRequestBody {
 
     private static final JsonMapper MAPPER =
@@ -198,9 +199,9 @@ final class JsonRequestBody {
         return strings;
     }
 
-    /// Entries of a list, each a `String` or a `JsonBody`; an absent list is empty.
+    /// Entries of a list, each a `String` or a `JsonRequestBody`; an absent list is empty.
     ///
-    /// @param most entries
+    /// @param max entries
     List<Object> stringsOrObjects(String name, int max) throws BadRequestException {
         JsonNode value = field(name);
         List<Object> entries = new ArrayList<>();
@@ -224,7 +225,7 @@ final class JsonRequestBody {
 
     /// Objects of a list; an absent one is empty.
     ///
-    /// @param most entries
+    /// @param max entries
     List<JsonRequestBody> objects(String name, int max) throws BadRequestException {
         JsonNode value = field(name);
         if (value == null) {

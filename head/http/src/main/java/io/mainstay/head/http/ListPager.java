@@ -12,12 +12,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// A list of the admin API: all of it, or with `page` a page of it. `name` keeps what has a text in its name, whatever its case; `sort` with `reverse=true`
-/// orders it. Only what is answered is made into JSON.
+/// A list of the admin API: all of it, or with `page` a page of it. `searchText` keeps what has a
+/// text in its name, whatever its case; `sort` with `reverse=true` orders it. Only what is answered
+/// is made into JSON.
 ///
-/// @param name what `name` looks at
-/// @param orders by the word that `sort` takes
-/// @param json an item's fields
+/// @param searchText what `searchText` looks at
+/// @param comparators by the word that `sort` takes
+/// @param toJson an item's fields
 record ListPager<T>(
         Function<T, String> searchText,
         Map<String, Comparator<T>> comparators,
@@ -30,7 +31,7 @@ record ListPager<T>(
         respond(request, all, Map.of());
     }
 
-    /// @param more what the answer says beside the list
+    /// @param extraFields what the answer says beside the list
     void respond(AdminRequest request, Collection<T> all, Map<String, Object> extraFields)
             throws BadRequestException {
         List<T> found = sorted(request, filterByName(request, all));

@@ -21,7 +21,7 @@ final class MessageJson {
 
     private MessageJson() {}
 
-    /// @param bodyBytes of the body that are shown at most
+    /// @param maxBodyBytes of the body that are shown at most
     static Map<String, @Nullable Object> of(Delivery delivery, int maxBodyBytes) {
         StoredMessage message = delivery.message();
         ByteBuffer body = message.body();
@@ -85,7 +85,8 @@ final class MessageJson {
         return camel.toString();
     }
 
-    /// @param cut whether more follows: then the last character may lack bytes, and is left out
+    /// @param truncated whether more follows: then the last character may lack bytes, and is left
+    ///     out
     static @Nullable String decodeUtf8(ByteBuffer body, boolean truncated) {
         // Refuses what is no UTF-8.
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();

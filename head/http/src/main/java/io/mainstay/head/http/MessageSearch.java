@@ -21,7 +21,7 @@ final class MessageSearch {
     /// What is answered: `items`, and how many messages were `looked` at.
     ///
     /// @param messages the next ones of a queue
-    /// @param find empty: any message will do
+    /// @param query empty: any message will do
     /// @param count of those that are shown, at most
     static Map<String, Object> search(List<Delivery> messages, String query, int count, int bodyBytes) {
         byte[] needle = query.getBytes(StandardCharsets.UTF_8);
@@ -56,7 +56,7 @@ final class MessageSearch {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// @param in stays as it is
+    /// @param haystack stays as it is
     private static boolean contains(ByteBuffer haystack, byte[] needle) {
         int end = haystack.limit() - needle.length;
         for (int at = haystack.position(); at <= end; at++) {

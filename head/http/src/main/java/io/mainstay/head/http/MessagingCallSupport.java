@@ -125,7 +125,8 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
         change(request, messaging, change, description, "");
     }
 
-    /// As [#change]; a change that found nothing to remove is answered with 404 and the sentence `absent`.
+    /// As [#change]; a change that found nothing to remove is answered with 404 and the sentence
+    /// `notFoundMessage`.
     static void remove(
             AdminRequest request,
             Messaging messaging,

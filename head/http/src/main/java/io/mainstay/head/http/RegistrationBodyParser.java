@@ -72,7 +72,7 @@ final class RegistrationBodyParser {
         return new Endpoint(port, port > 0);
     }
 
-    /// @param word of a query
+    /// @param value of a query
     static int parseWeight(String value) throws BadRequestException {
         if (value.matches("[0-9]{1,5}") && Integer.parseInt(value) <= MAX_WEIGHT) {
             return Integer.parseInt(value);

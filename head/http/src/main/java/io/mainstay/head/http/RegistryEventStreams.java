@@ -27,7 +27,8 @@ final class RegistryEventStreams {
     private final BiPredicate<ClientPrincipal, String> authorized;
     private final AtomicInteger openStreams = new AtomicInteger();
 
-    /// @param allowed whether somebody may see a namespace; asked again before each change is told
+    /// @param authorized whether somebody may see a namespace; asked again before each change is
+    ///     told
     RegistryEventStreams(ServiceRegistry registry, BiPredicate<ClientPrincipal, String> authorized) {
         this.registry = registry;
         this.authorized = authorized;

@@ -30,9 +30,9 @@ final class UserCalls {
     private final @Nullable Messaging messaging;
     private final Supplier<List<String>> portsClosedByNewUser;
 
-    /// @param keepsOne the last user may not go: without one nobody could enter any more
+    /// @param protectLastUser the last user may not go: without one nobody could enter any more
     /// @param messaging where users have permissions and limits, too; `null`: there is none
-    /// @param closes the open ports that a new user closes who is not a CLIENT
+    /// @param portsClosedByNewUser the open ports that a new user closes who is not a CLIENT
     UserCalls(
             AccessControl access,
             boolean protectLastUser,

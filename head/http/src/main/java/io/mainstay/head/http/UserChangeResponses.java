@@ -15,7 +15,7 @@ final class UserChangeResponses {
         request.respondError(412, "exists", message, "the call without If-None-Match, which changes it");
     }
 
-    /// Answers with `made` and the revision, and leaves a line in the audit log.
+    /// Answers with `extraFields` and the revision, and leaves a line in the audit log.
     static Consumer<AccessOutcome> responder(
             AdminRequest request, String description, int status, Map<String, Object> extraFields) {
         Consumer<AccessOutcome> response =

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Makes, lists and deletes ACLs, for an admin. [AclGate] goes by them.
+/// Makes, lists and deletes ACLs, for an admin. [KafkaAclAuthorizer] goes by them.
 record AclCalls(AclStore acls) {
 
     private static final Logger AUDIT = LoggerFactory.getLogger("audit");

@@ -64,7 +64,7 @@ import java.util.UUID;
 /// What a request asks of which topics, groups and producers' names, as Kafka's documentation of its ACLs has it.
 final class AclRequirements {
 
-    /// @param operation one of [Acl]
+    /// @param operation one of [KafkaAcl]
     record Requirement(byte operation, byte resource, String name) {}
 
     private final TopicsView topics;

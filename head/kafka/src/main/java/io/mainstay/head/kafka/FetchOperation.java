@@ -142,7 +142,7 @@ final class FetchOperation {
             }
         }
 
-        /// The outcome, or `null`: then `comes` runs when it is there.
+        /// The outcome, or `null`: then `onOutcome` runs when it is there.
         synchronized @Nullable ReadOutcome outcomeOrRegister(Runnable onOutcome) {
             if (outcome == null) {
                 callback = onOutcome;

@@ -22,10 +22,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Which partitions a client reads over one connection, and from where. It names them once, and then those that change; it is told of those that have something new. So
-/// thousands of partitions of which few get records cost as much as those few. Each request has the next number, from 1 on.
+/// Which partitions a client reads over one connection, and from where. It names them once, and
+/// then those that change; it is told of those that have something new. So thousands of partitions
+/// of which few get records cost as much as those few. Each request has the next number, from 1 on.
 ///
-/// Without an id it lives for one request. Event loop only, but for [#noted].
+/// Without an id it lives for one request. Event loop only, but for [#queued].
 final class FetchSession implements AutoCloseable {
 
     /// The number of a request that opens one.
@@ -200,7 +201,7 @@ final class FetchSession implements AutoCloseable {
     /// The client hears of it.
     ///
     /// @param position `null`: of an error
-    /// @param again whether there may be more than it hears of
+    /// @param mayHaveMore whether there may be more than it hears of
     void onSent(CachedPartition cached, @Nullable PartitionOffsets position, boolean mayHaveMore) {
         cached.lastSent = position;
         if (mayHaveMore) {

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /// @param context what its header says
 /// @param version in which it is answered
 /// @param loop of its connection
-/// @param answer is called once, on any thread; `null`: there is no answer
+/// @param respond is called once, on any thread; `null`: there is no answer
 record KafkaCall(
         RequestContext context,
         AbstractRequest request,

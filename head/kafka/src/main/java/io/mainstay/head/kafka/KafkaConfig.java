@@ -4,9 +4,9 @@ import java.util.List;
 
 /// What the head is told.
 ///
-/// @param cluster its id, as clients see it
-/// @param createTopics whether asking for a topic creates it
-/// @param partitions of a topic that is created without saying how many
+/// @param clusterId its id, as clients see it
+/// @param autoCreateTopics whether asking for a topic creates it
+/// @param defaultPartitions of a topic that is created without saying how many
 /// @param maxRequestBytes a larger request ends its connection
 /// @param transactionMaxTimeoutMs the longest transaction timeout that a producer may ask for
 record KafkaConfig(

@@ -102,7 +102,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     /// The socket is closed; pending requests run without responses.
     private boolean disconnected;
 
-    /// Guards [#beginNext] against recursion through requests that complete at once.
+    /// Guards [#startNext] against recursion through requests that complete at once.
     private boolean starting;
 
     /// Set when the client's input has ended.

@@ -68,7 +68,7 @@ final class KafkaResponseEncoder {
     }
 
     /// @param version of the message
-    /// @return a [ByteBuf], or [LargeAnswer] if it has too many bytes for one
+    /// @return a [ByteBuf], or [ChunkedFetchResponse] if it has too many bytes for one
     static Object write(
             ByteBufAllocator allocator, RequestHeader request, short version, ApiMessage message) {
         ResponseHeaderData header = request.toResponseHeader().data();

@@ -95,7 +95,7 @@ final class ListenerSettings {
         return Setting.of(Type.LIST, key, "", description);
     }
 
-    /// Meaningful only if there are no [#objections].
+    /// Meaningful only if there are no [#problems].
     List<KafkaListenerConfig> listeners() {
         return List.copyOf(listeners);
     }

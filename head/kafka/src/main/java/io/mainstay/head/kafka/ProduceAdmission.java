@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 
 /// Holds a connection's next produce request back while those of all connections take too much
 /// memory. The queues behind it would reject the request, which a producer with `acks=0` never
-/// learns. Large requests have their own limit in [RequestDecoder].
+/// learns. Large requests have their own limit in [KafkaRequestDecoder].
 ///
 /// Confined to the connection's event loop.
 final class ProduceAdmission {

@@ -25,7 +25,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Quotas by Kafka's admin client and `kafka-configs.sh`, for an admin. [Throttle] goes by them.
+/// Quotas by Kafka's admin client and `kafka-configs.sh`, for an admin. [QuotaThrottle] goes by
+/// them.
 record QuotaCalls(QuotaStore quotas) {
 
     private static final Logger AUDIT = LoggerFactory.getLogger("audit");

@@ -66,7 +66,7 @@ final class QuotaThrottle {
         return share == null ? 0 : meter.consume(kind, share, amount);
     }
 
-    /// A request is read and begun from here to [#worked].
+    /// A request is read and begun from here to [#stopTiming].
     void startTiming(RequestContext request) {
         stopTiming();
         if (!meter.quotas().isEmpty()) {
@@ -120,7 +120,7 @@ final class QuotaThrottle {
         return timer != null;
     }
 
-    /// @param then runs when requests may begin again
+    /// @param onResume runs when requests may begin again
     void throttle(EventExecutor loop, int throttleMs, Runnable onResume) {
         long until = meter.nanoTime() + TimeUnit.MILLISECONDS.toNanos(throttleMs);
         if (timer == null || until - untilNanos > 0) {

@@ -17,15 +17,16 @@ final class ResponseMemory {
     private final long maxBytes;
     private final AtomicLong bytes = new AtomicLong();
 
-    /// @param mostBytes of all answers, as a rule: each may have [#LEAST_BYTES] all the same, and one batch of records however large it is
+    /// @param maxBytes of all answers, as a rule: each may have [#MIN_RESPONSE_BYTES] all the same,
+    ///     and one batch of records however large it is
     ResponseMemory(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
     /// Begins to read records for an answer.
     ///
-    /// @param wanted bytes
-    /// @return how many it may have, to be given back by [#ended]
+    /// @param requested bytes
+    /// @return how many it may have, to be given back by [#release]
     int reserve(int requested) {
         long limit = Math.clamp((maxBytes - bytes.get()) / FREE_SPACE_DIVISOR, MIN_RESPONSE_BYTES, MAX_RESPONSE_BYTES);
         int granted = (int) Math.clamp(requested, 0, limit);

@@ -51,7 +51,7 @@ final class SaslHandler {
     private @Nullable ScramExchange scram;
     private boolean rawTokenExpected;
 
-    /// @param offered false on a listener without authentication
+    /// @param enabled false on a listener without authentication
     SaslHandler(Authenticator authenticator, AccessControl access, boolean enabled) {
         this.enabled = enabled;
         this.authenticator = authenticator;

@@ -72,7 +72,8 @@ final class ShareFetchOperation {
         this.session = session;
     }
 
-    /// @param last whether the member goes: it gets nothing more and gives back what it has
+    /// @param closesSession whether the member goes: it gets nothing more and gives back what it
+    ///     has
     void start(boolean closesSession) {
         List<CompletableFuture<?>> acknowledgements = new ArrayList<>();
         for (FetchTopic topic : request.topics()) {

@@ -15,7 +15,7 @@ import java.util.UUID;
 record TopicResolver(TopicStore logs) {
 
     /// @param version of the request
-    /// @param sinceIds the first version that has ids
+    /// @param firstVersionWithIds the first version that has ids
     @Nullable TopicView find(short version, int firstVersionWithIds, String name, Uuid id) {
         return version >= firstVersionWithIds
                 ? logs.topics()
@@ -39,7 +39,7 @@ record TopicResolver(TopicStore logs) {
 
     /// Compares the epoch that a client knows with that of who leads now.
     ///
-    /// @param known -1: the client does not say
+    /// @param clientEpoch -1: the client does not say
     static Errors epochError(int clientEpoch, int leaderEpoch) {
         if (clientEpoch == -1 || clientEpoch == leaderEpoch) {
             return Errors.NONE;

@@ -61,7 +61,7 @@ final class DefinitionsImport {
     private final List<String> failures = Collections.synchronizedList(new ArrayList<>());
 
     /// @param work completes with what was wrong, empty: nothing
-    /// @param early to be done before others of its section
+    /// @param runsFirst to be done before others of its section
     private record Item(String description, boolean runsFirst, Supplier<CompletableFuture<String>> work) {
         Item(String description, Supplier<CompletableFuture<String>> work) {
             this(description, false, work);
@@ -92,7 +92,7 @@ final class DefinitionsImport {
         }
     }
 
-    /// @param only the virtual host that everything goes into, `null`: as the items say
+    /// @param targetVhost the virtual host that everything goes into, `null`: as the items say
     private DefinitionsImport(
             ManagementServices services, ManagementUser caller, Executor loop, @Nullable String targetVhost) {
         this.services = services;
@@ -102,7 +102,7 @@ final class DefinitionsImport {
     }
 
     /// @param loop goes on with the work
-    /// @throws RefusedException if the form is wrong; nothing was changed then
+    /// @throws ManagementApiException if the form is wrong; nothing was changed then
     static CompletableFuture<Result> run(
             ManagementServices services, ManagementUser caller, Executor loop, RabbitJsonBody body, @Nullable String targetVhost)
             throws ManagementApiException {

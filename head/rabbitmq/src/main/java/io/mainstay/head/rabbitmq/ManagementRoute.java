@@ -41,7 +41,7 @@ record ManagementRoute(HttpMethod method, String path, RequiredUserTag requiredT
 
     /// What stands for the parts in braces, by the names there.
     ///
-    /// @param found of [#match], in their order
+    /// @param values of [#match], in their order
     Map<String, String> toPathParams(List<String> values) {
         Map<String, String> params = new HashMap<>();
         Matcher name = PARAMETER.matcher(path);

@@ -42,7 +42,7 @@ record ManagementUser(String name, List<String> tags) {
         return isAdministrator() || view.permission(name, vhost) != null;
     }
 
-    /// @throws RefusedException with RabbitMQ's sentence
+    /// @throws ManagementApiException with RabbitMQ's sentence
     void checkPermission(TopologyView view, String vhost, Operation operation, String resource)
             throws ManagementApiException {
         String resourceName = resource.isEmpty() ? DEFAULT_EXCHANGE : resource;

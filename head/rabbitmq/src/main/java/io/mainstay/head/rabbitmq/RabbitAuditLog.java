@@ -10,7 +10,8 @@ final class RabbitAuditLog {
 
     private RabbitAuditLog() {}
 
-    /// @param what the change with the names that the client gave; control characters are replaced, so that no name forges a line
+    /// @param action the change with the names that the client gave; control characters are
+    ///     replaced, so that no name forges a line
     static void log(ManagementUser caller, String action, Object outcome) {
         if (LOG.isInfoEnabled()) {
             LOG.info(

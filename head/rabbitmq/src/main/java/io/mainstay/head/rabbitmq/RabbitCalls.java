@@ -21,8 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// From a request to its call, in this order: the name it asks for ([HostCheck]), a browser's way to the console, who it is, which call it means, and
-/// whether its sender may do that ([Need], and the virtual host that the path names).
+/// From a request to its call, in this order: the name it asks for ([HostHeaderCheck]), a browser's
+/// way to the console, who it is, which call it means, and whether its sender may do that
+/// ([RequiredUserTag], and the virtual host that the path names).
 final class RabbitCalls implements Handler<HttpServerRequest> {
 
     private static final Logger LOG = LoggerFactory.getLogger(RabbitCalls.class);

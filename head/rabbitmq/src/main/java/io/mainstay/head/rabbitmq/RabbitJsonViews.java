@@ -20,7 +20,8 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// RabbitMQ's JSON for what the topology and the connections show. Figures of queues are in [QueueShape].
+/// RabbitMQ's JSON for what the topology and the connections show. Figures of queues are in
+/// [RabbitQueueJson].
 final class RabbitJsonViews {
 
     private RabbitJsonViews() {}

@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 
-/// The figures of messaging under the names of RabbitMQ's Prometheus plug-in, so that its dashboards show them: summed up over queues, or ([QueueMetrics]) of each.
-/// What there is nothing of here (Erlang's memory, message stores) is absent. Made anew for each scrape. Thread-safe.
+/// The figures of messaging under the names of RabbitMQ's Prometheus plug-in, so that its
+/// dashboards show them: summed up over queues, or ([RabbitQueueMetrics]) of each. What there is
+/// nothing of here (Erlang's memory, message stores) is absent. Made anew for each scrape.
+/// Thread-safe.
 public final class RabbitMetrics {
 
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";

@@ -39,7 +39,7 @@ public record RabbitNodeInfo(
     }
 
     /// @param file where it lies
-    /// @param endsMs when it expires, Unix time
+    /// @param expiresMs when it expires, Unix time
     public record Certificate(String file, long expiresMs) {}
 
     /// @param protocol as RabbitMQ names it: `amqp`, `amqp/ssl`, `http`, `http/prometheus`

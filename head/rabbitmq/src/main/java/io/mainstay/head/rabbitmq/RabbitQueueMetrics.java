@@ -130,7 +130,7 @@ final class RabbitQueueMetrics {
         write(out, "rabbitmq_detailed_", selected, vhost -> vhosts.isEmpty() || vhosts.contains(vhost));
     }
 
-    /// @param labels see [MetricsText#labels]
+    /// @param labels see [RabbitMetricsWriter#labels]
     private record QueueSample(String labels, QueueStats stats) {}
 
     private void write(

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /// A call that was found and is allowed. On the connection's event loop only.
 ///
-/// @param names what stands in the path where the route has names in braces, decoded
+/// @param pathParams what stands in the path where the route has names in braces, decoded
 record RabbitRequest(
         HttpServerRequest http, ManagementUser caller, ManagementServices services, Map<String, String> pathParams) {
 

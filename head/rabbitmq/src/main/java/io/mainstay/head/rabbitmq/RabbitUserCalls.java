@@ -155,7 +155,7 @@ final class RabbitUserCalls {
                 });
     }
 
-    /// Makes or changes a user; see [FirstUser].
+    /// Makes or changes a user; see [GuestUserBootstrap].
     ///
     /// @param limits of that user, put when it is there
     static CompletableFuture<AccessOutcome> put(

@@ -26,7 +26,8 @@ final class RabbitVhostJson {
 
     private RabbitVhostJson() {}
 
-    /// With what the body says; the rest stays as it was. The default type is told by [#queueType].
+    /// With what the body says; the rest stays as it was. The default type is told by
+    /// [#queueTypeName].
     static VhostProfile parseProfile(RabbitJsonBody body, VhostProfile before) throws ManagementApiException {
         RabbitJsonBody metadata = metadata(body);
         String description = body.string("description");
@@ -60,7 +61,8 @@ final class RabbitVhostJson {
         return none ? List.of() : RabbitUserJson.parseTags(body);
     }
 
-    /// The word for the default type of queues: `null` if nothing is said of it, [#NONE] if there is to be none.
+    /// The word for the default type of queues: `null` if nothing is said of it, [#UNDEFINED] if
+    /// there is to be none.
     static @Nullable String queueTypeName(RabbitJsonBody body) throws ManagementApiException {
         for (RabbitJsonBody from : List.of(body, metadata(body))) {
             for (String name : List.of(QUEUE_TYPE, OLD_QUEUE_TYPE)) {

@@ -101,7 +101,7 @@ final class BranchRegistrar {
                 failFast ? SeataClient.failFastCode(client.version()) : SeataResponses.LOCK_CONFLICT);
     }
 
-    /// @param fresh the rows that were locked for this branch
+    /// @param newlyLocked the rows that were locked for this branch
     private void add(
             SeataRequest.BranchRegister request, SeataClient client, List<String> newlyLocked, Consumer<byte[]> done) {
         long number = transactions.newNumbers(1);

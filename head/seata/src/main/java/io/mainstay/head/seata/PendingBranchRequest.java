@@ -17,7 +17,7 @@ final class PendingBranchRequest {
     private @Nullable Future<?> timer;
     private boolean hasTimedOut;
 
-    /// @param what names branch and operation
+    /// @param key names branch and operation
     PendingBranchRequest(String key) {
         this.key = key;
     }
@@ -33,7 +33,7 @@ final class PendingBranchRequest {
         deliverResponse();
     }
 
-    /// @param itsAlarm tells that there is no answer in time, and is turned off by one
+    /// @param newTimer tells that there is no answer in time, and is turned off by one
     void setTimer(Future<?> newTimer) {
         timer = newTimer;
     }

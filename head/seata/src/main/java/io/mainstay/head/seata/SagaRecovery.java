@@ -22,7 +22,8 @@ import java.util.function.Consumer;
 ///
 /// The engine runs in the application, stores its progress in the application's database, and
 /// reports how a saga ended. A saga that times out or reports a failure is recovered through one
-/// branch, [Branch#ENGINE_ID]: its commit resumes the saga, and its rollback compensates it.
+/// branch, [TransactionBranch#ENGINE_ID]: its commit resumes the saga, and its rollback compensates
+/// it.
 ///
 /// Until an upgraded cluster is finalized, a saga is an ordinary two-phase transaction with that
 /// branch. It is recovered too, but cannot change its direction.

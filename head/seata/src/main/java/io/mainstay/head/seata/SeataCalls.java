@@ -47,7 +47,7 @@ final class SeataCalls {
         this.branches = new BranchRegistrar(transactions, locks);
     }
 
-    /// See [Transactions#changesInTurns].
+    /// See [GlobalTransactionCoordinator#enableEventLoopBatching].
     void enableEventLoopBatching(Executor endOfIteration) {
         transactions.enableEventLoopBatching(endOfIteration);
     }

@@ -20,7 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// One application's connection: its questions are answered, and it is asked about its branches. On its event loop only, but for [#ask].
+/// One application's connection: its questions are answered, and it is asked about its branches. On
+/// its event loop only, but for [#sendBranchRequest].
 final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(SeataConnection.class);

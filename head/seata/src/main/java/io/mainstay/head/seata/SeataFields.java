@@ -37,7 +37,7 @@ final class SeataFields {
         private byte[] out = new byte[64];
         private int length;
 
-        /// @param kind of the message
+        /// @param type of the message
         Writer(int type) {
             number(type, Short.BYTES);
         }

@@ -6,10 +6,11 @@ import io.netty.util.concurrent.EventExecutorChooserFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 
-/// Gives sockets their event loops in turn: the first few loops while there are few sockets, whose requests then share their wake-ups, and all of them for a crowd.
+/// Gives sockets their event loops in turn: the first few loops while there are few sockets, whose
+/// requests then share their wake-ups, and all of them for a crowd.
 ///
-/// @param few loops, at least 1
-/// @param sockets that are open
+/// @param initialLoops loops, at least 1
+/// @param openSockets that are open
 record EventLoopChooser(int initialLoops, IntSupplier openSockets) implements EventExecutorChooserFactory {
 
     /// For each of the first loops.

@@ -6,8 +6,10 @@ import java.time.Duration;
 
 /// What strangers may take of a server before it knows who they are.
 ///
-/// @param sockets that are open at once, on all its ports together; one more is closed without a word
-/// @param idle a socket without a byte for so long is closed; zero: the protocol has beats of its own and sees to it
+/// @param maxSockets that are open at once, on all its ports together; one more is closed without a
+///     word
+/// @param idleTimeout a socket without a byte for so long is closed; zero: the protocol has beats
+///     of its own and sees to it
 public record TcpLimits(int maxSockets, Duration idleTimeout) {
 
     public TcpLimits {

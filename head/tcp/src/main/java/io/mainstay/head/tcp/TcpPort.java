@@ -18,8 +18,9 @@ import java.util.List;
 /// @param tls `null`: without
 public record TcpPort(String id, String scheme, String host, int port, @Nullable Tls tls) {
 
-    /// @param clientCa PEM file with the certificates that sign those of clients; `null`: no client is asked for one
-    /// @param clientRequired whether a client without a certificate is turned away
+    /// @param clientCa PEM file with the certificates that sign those of clients; `null`: no client
+    ///     is asked for one
+    /// @param clientCertRequired whether a client without a certificate is turned away
     /// @param protocols that a client may choose from (ALPN), the best first; empty: there is one
     public record Tls(
             TlsKeyFiles keys, @Nullable Path clientCa, boolean clientCertRequired, List<String> protocols) {

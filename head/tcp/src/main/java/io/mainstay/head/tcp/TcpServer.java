@@ -95,7 +95,8 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         this(name, limits, false);
     }
 
-    /// @param crowds whether thousands of clients may have to be told something at one moment: then they get a loop for each core
+    /// @param largeFanOut whether thousands of clients may have to be told something at one moment:
+    ///     then they get a loop for each core
     public TcpServer(String name, TcpLimits limits, boolean largeFanOut) {
         int cores = Runtime.getRuntime().availableProcessors();
         int initialLoops = Math.max(1, cores / 2);
@@ -112,8 +113,9 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
 
     /// Listens; returns when clients are served. Not thread-safe.
     ///
-    /// @param connected called on the socket's event loop for each
-    /// @throws PortUnavailableException with a sentence for people; also if certificate or key cannot be used. Close the server then
+    /// @param connectionFactory called on the socket's event loop for each
+    /// @throws PortUnavailableException with a sentence for people; also if certificate or key
+    ///     cannot be used. Close the server then
     public Endpoint listen(TcpPort port, Supplier<C> connectionFactory) throws PortUnavailableException {
         SslContext tls = sslContext(port);
         return bind(port, tls == null ? null : tls::newHandler, connectionFactory);
@@ -222,9 +224,10 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         connection.addHandlers(channel.pipeline());
     }
 
-    /// Where a connection whose handlers only read writes with the fewest steps: among thousands of sockets each of them is far from the processor.
+    /// Where a connection whose handlers only read writes with the fewest steps: among thousands of
+    /// sockets each of them is far from the processor.
     ///
-    /// @param own the context of one of these handlers
+    /// @param handlerContext the context of one of these handlers
     public static ChannelHandlerContext writeContext(ChannelHandlerContext handlerContext) {
         ChannelHandlerContext first = handlerContext.pipeline().context(IdleTimeoutHandler.class);
         return first == null ? handlerContext : first;

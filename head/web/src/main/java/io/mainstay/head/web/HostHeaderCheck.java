@@ -6,13 +6,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// Keeps pages of other sites away from a node on loopback: a name of theirs that resolves to 127.0.0.1 makes their requests look
-/// as if they came from the same site, but the header `Host` still has that name.
+/// Keeps pages of other sites away from a node on loopback: a name of theirs that resolves to
+/// 127.0.0.1 makes their requests look as if they came from the same site, but the header `Host`
+/// still has that name.
 ///
-/// A node that other machines can reach has many names that it does not know, and needs none of this: nobody gets anything from it
-/// without credentials, and a browser sends those of one name never to another.
+/// A node that other machines can reach has many names that it does not know, and needs none of
+/// this: nobody gets anything from it without credentials, and a browser sends those of one name
+/// never to another.
 ///
-/// @param bound the address that is listened on, in lower case
+/// @param boundHost the address that is listened on, in lower case
 /// @param loopback whether only this machine can reach it
 public record HostHeaderCheck(String boundHost, boolean loopback) {
 

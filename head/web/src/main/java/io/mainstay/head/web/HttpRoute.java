@@ -19,9 +19,10 @@ public interface HttpRoute {
         return requested.equals(method());
     }
 
-    /// The parts that stand where the path has names, in their order, or `null` if it is another path.
+    /// The parts that stand where the path has names, in their order, or `null` if it is another
+    /// path.
     ///
-    /// @param parts decoded, of the request
+    /// @param segments decoded, of the request
     default @Nullable List<String> match(List<String> segments) {
         String[] pattern = path().substring(1).split("/");
         if (pattern.length != segments.size()) {

@@ -6,9 +6,10 @@ import io.vertx.core.http.HttpServerRequest;
 
 /// Closes a connection whose client may still be sending a body that was refused.
 ///
-/// Closing at once would make the kernel answer the bytes under way with a reset, and a reset makes the client's kernel forget
-/// the answer that it had received but not yet read (RFC 9112, section 9.6). So what still comes is thrown away until the body
-/// ends, [#MAX_BYTES] came or [#MOST_MS] passed.
+/// Closing at once would make the kernel answer the bytes under way with a reset, and a reset makes
+/// the client's kernel forget the answer that it had received but not yet read (RFC 9112, section
+/// 9.6). So what still comes is thrown away until the body ends, [#MAX_BYTES] came or [#MAX_MS]
+/// passed.
 final class LingeringClose {
 
     static final long MAX_BYTES = 64 << 20;

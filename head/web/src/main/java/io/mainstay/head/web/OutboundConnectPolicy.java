@@ -11,14 +11,16 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Where the node connects when somebody else names the address: never to its own ports, nor to link-local, multicast or unspecified addresses, where a machine has
-/// services that trust it. To loopback only if the node itself listens there only, or its operator named the target.
+/// Where the node connects when somebody else names the address: never to its own ports, nor to
+/// link-local, multicast or unspecified addresses, where a machine has services that trust it. To
+/// loopback only if the node itself listens there only, or its operator named the target.
 ///
 /// It judges addresses, not names: resolve first, and connect to what was judged.
 ///
 /// @param loopback whether only this machine can reach the node
-/// @param own ports that the node listens on at this moment
-/// @param named what the operator lets through on loopback: `host` or `host:port`, lower case
+/// @param ownEndpoints ports that the node listens on at this moment
+/// @param allowedTargets what the operator lets through on loopback: `host` or `host:port`, lower
+///     case
 public record OutboundConnectPolicy(boolean loopback, Supplier<List<Endpoint>> ownEndpoints, List<String> allowedTargets) {
 
     public OutboundConnectPolicy {

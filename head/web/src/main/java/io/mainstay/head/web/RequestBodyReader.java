@@ -20,7 +20,7 @@ public final class RequestBodyReader {
 
     private RequestBodyReader() {}
 
-    /// Calls `then` with the body on the request's event loop, or answers the request itself.
+    /// Calls `onBody` with the body on the request's event loop, or answers the request itself.
     public static void read(HttpServerRequest request, int maxBytes, Handler<byte[]> onBody) {
         long declared = declaredLength(request);
         if (declared > maxBytes) {

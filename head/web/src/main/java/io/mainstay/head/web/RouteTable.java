@@ -16,12 +16,12 @@ public record RouteTable<R extends HttpRoute>(List<R> routes) {
         routes = List.copyOf(routes);
     }
 
-    /// @param names what stands where the route's path has names, in their order
+    /// @param parameters what stands where the route's path has names, in their order
     public record Match<R>(R route, List<String> parameters) {}
 
     /// `null` if there is no such call.
     ///
-    /// @param parts decoded, of the request: [PathParts]
+    /// @param segments decoded, of the request: [PathSegments]
     public @Nullable Match<R> find(HttpMethod method, List<String> segments) {
         for (R route : routes) {
             List<String> parameters = route.acceptsMethod(method) ? route.match(segments) : null;

@@ -98,7 +98,7 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
-    /// On as many loops as [EventLoops#start()] makes.
+    /// On as many loops as [HttpEventLoops#start()] makes.
     public static WebServer start(
             Vertx vertx, WebServerConfig config, Handler<HttpServerRequest> handler)
             throws PortUnavailableException {

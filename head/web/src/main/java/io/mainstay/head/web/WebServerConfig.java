@@ -65,7 +65,7 @@ public record WebServerConfig(
 
     /// What a server with this configuration listens on.
     ///
-    /// @param bound the port that it got
+    /// @param boundPort the port that it got
     public Endpoint endpoint(int boundPort) {
         return new Endpoint(head, isTls() ? "https" : "http", host, boundPort);
     }
@@ -82,8 +82,9 @@ public record WebServerConfig(
     /// @param requestLineBytes method, path and query
     /// @param headerBytes all headers together
     /// @param bodyBytes a body as sent, and again after decompression
-    /// @param head request line and headers must be whole within this after their first byte
-    /// @param idle a connection without a byte for so long is closed
+    /// @param headerTimeout request line and headers must be whole within this after their first
+    ///     byte
+    /// @param idleTimeout a connection without a byte for so long is closed
     public record WebLimits(
             int requestLineBytes, int headerBytes, int bodyBytes, Duration headerTimeout, Duration idleTimeout) {
 

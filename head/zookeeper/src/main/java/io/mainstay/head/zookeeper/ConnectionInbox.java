@@ -20,7 +20,7 @@ final class ConnectionInbox {
     /// @param zxid of the change that it tells of; 0 for what may be done at any time
     private record Entry(long zxid, Runnable task) {}
 
-    /// @param after runs on the event loop each time when all is done
+    /// @param afterDrain runs on the event loop each time when all is done
     ConnectionInbox(Runnable afterDrain) {
         this.afterDrain = afterDrain;
     }

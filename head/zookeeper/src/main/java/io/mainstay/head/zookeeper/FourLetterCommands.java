@@ -33,7 +33,7 @@ final class FourLetterCommands {
         return serverStats;
     }
 
-    /// @param closed whether clients have to say who they are
+    /// @param authRequired whether clients have to say who they are
     String execute(String command, boolean authRequired) {
         if (authRequired && !PUBLIC_COMMANDS.contains(command)) {
             return command + " is not executed because it is not in the whitelist.\n";

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Whether this node has lost the others for so long that clients who said that they can live with it are served for reading only.
 final class ReadOnlyModeTracker {
 
-    /// Of [#look] without a leader: a new one is there sooner, as a rule.
+    /// Of [#tick] without a leader: a new one is there sooner, as a rule.
     private static final int MAX_TICKS_WITHOUT_LEADER = 3;
 
     private final Coordination coordination;
@@ -15,7 +15,7 @@ final class ReadOnlyModeTracker {
     private final AtomicLong localSessionIds = new AtomicLong();
     private volatile boolean readOnly;
 
-    /// [#look] alone.
+    /// [#tick] alone.
     private int ticksWithoutLeader;
 
     ReadOnlyModeTracker(Coordination coordination, ZooKeeperConnectionRegistry clients) {

@@ -38,12 +38,14 @@ final class ReplyOrder {
     /// Takes the answers in order and owns them.
     interface Sender {
 
-        /// @param waitedNanos since the request came
+        /// @param latencyNanos since the request came
         void send(ByteBuf response, long latencyNanos);
     }
 
-    /// @param hasRoom whether the client takes its answers: what is read for one that does not waits for [#advance]
-    /// @param mayWrite whether the tree takes a write of that size now: if not, that waits for [#advance], too
+    /// @param isWritable whether the client takes its answers: what is read for one that does not
+    ///     waits for [#advance]
+    /// @param mayWrite whether the tree takes a write of that size now: if not, that waits for
+    ///     [#advance], too
     ReplyOrder(Clock clock, BooleanSupplier isWritable, IntPredicate mayWrite, Sender sender) {
         this.isWritable = isWritable;
         this.mayWrite = mayWrite;
@@ -85,7 +87,7 @@ final class ReplyOrder {
         }
     }
 
-    /// @param answer called when it is the request's turn
+    /// @param response called when it is the request's turn
     void submitRead(Supplier<ByteBuf> response) {
         if (requests.isEmpty()) {
             sender.send(response.get(), 0);
@@ -94,7 +96,8 @@ final class ReplyOrder {
         }
     }
 
-    /// @param begin called when no read is waiting before it; leads to [Request#answered] some time
+    /// @param starter called when no read is waiting before it; leads to [PendingRequest#complete]
+    ///     some time
     void submitAsync(Consumer<PendingRequest> starter) {
         submitWrite(0, starter);
     }

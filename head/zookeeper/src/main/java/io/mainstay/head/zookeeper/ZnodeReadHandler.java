@@ -38,7 +38,7 @@ final class ZnodeReadHandler {
     private final Supplier<List<AclIdentity>> identities;
 
     /// @param watcher whose watches are set
-    /// @param who the client proved to be
+    /// @param identities the client proved to be
     ZnodeReadHandler(WatchManager watches, ZnodeWatcher watcher, ZooKeeperReplyEncoder replies, Supplier<List<AclIdentity>> identities) {
         this.watches = watches;
         this.watcher = watcher;

@@ -18,7 +18,7 @@ import java.util.List;
 /// Requests that change something, and the answers to them.
 ///
 /// @param type number of the request
-/// @param kinds number of each change on the wire, which says what its answer has
+/// @param opCodes number of each change on the wire, which says what its answer has
 record ZnodeWriteRequest(int type, List<Integer> opCodes, List<ZnodeChange> changes) {
 
     /// By the flags of a request, which are numbers from 0.

@@ -7,11 +7,12 @@ import io.netty.buffer.ByteBuf;
 
 /// The first record of a client.
 ///
-/// @param seenZxid the last change that it knows: who shows it something older would turn back its time
+/// @param lastZxidSeen the last change that it knows: who shows it something older would turn back
+///     its time
 /// @param timeoutMs that it wants
 /// @param session 0: a new one
-/// @param tellsReadOnly whether its record has that field; the answer has it then, too
-/// @param canOnlyRead whether it can live with a node that takes no changes
+/// @param hasReadOnlyField whether its record has that field; the answer has it then, too
+/// @param canBeReadOnly whether it can live with a node that takes no changes
 record ZooKeeperConnectRequest(
         long lastZxidSeen,
         int timeoutMs,

@@ -34,10 +34,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
-/// One client: first its handshake, then its requests. On its event loop but for [#changed], [#call] and [#lost].
+/// One client: first its handshake, then its requests. On its event loop but for [#onEvent],
+/// [#execute] and [#onSessionLost].
 ///
-/// What other threads have for it (events of watches, outcomes of changes) waits in one inbox in the order in which it happened. Before an answer leaves the client is told
-/// of all changes up to the tree that the answer shows, and of none after it: its watch begins for it with the answer.
+/// What other threads have for it (events of watches, outcomes of changes) waits in one inbox in
+/// the order in which it happened. Before an answer leaves the client is told of all changes up to
+/// the tree that the answer shows, and of none after it: its watch begins for it with the answer.
 final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         implements TcpConnection, ZnodeWatcher {
 
@@ -68,7 +70,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     private volatile SessionOutcome.@Nullable Open session;
     private String address = "";
 
-    /// See [TcpServer#wayOut].
+    /// See [TcpServer#writeContext].
     private @Nullable ChannelHandlerContext out;
 
     private @Nullable ZooKeeperReplyEncoder replies;
@@ -80,7 +82,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     private boolean readOnly;
 
     /// Size of the largest frame written since the channel was last writable. It does not count
-    /// against [#MOST_UNREAD_BYTES]: one listing may exceed that although its client reads.
+    /// against [#MAX_UNREAD_BYTES]: one listing may exceed that although its client reads.
     private int largestUnreadBytes;
 
     /// Of the last answer. Clients tell it to the next node, so it never goes back.
@@ -306,7 +308,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     /// The client has its session.
     ///
-    /// @param answer to its handshake
+    /// @param response to its handshake
     void onSessionEstablished(SessionOutcome.Open open, ByteBuf response) {
         session = open;
         lastSentZxid = open.zxid();

@@ -19,7 +19,7 @@ final class ZooKeeperConnectionRegistry {
     /// Of connections that are gone.
     private final ZooKeeperConnectionStats closedConnectionStats = new ZooKeeperConnectionStats();
 
-    /// @param mostOfOneAddress connections
+    /// @param maxPerAddress connections
     ZooKeeperConnectionRegistry(int maxPerAddress) {
         this.maxPerAddress = maxPerAddress;
     }

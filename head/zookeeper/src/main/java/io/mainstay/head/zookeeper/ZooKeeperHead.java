@@ -6,7 +6,7 @@ import io.mainstay.platform.Clock;
 
 /// What all connections of the head share.
 ///
-/// @param users who a client of a closed port is
+/// @param authenticator who a client of a closed port is
 record ZooKeeperHead(
         Coordination coordination,
         ZooKeeperConnectionRegistry connections,

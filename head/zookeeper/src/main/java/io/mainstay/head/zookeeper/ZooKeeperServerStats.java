@@ -66,7 +66,7 @@ record ZooKeeperServerStats(
 
     /// What is known of a client's connection.
     ///
-    /// @param all also of its session and its last request
+    /// @param detailed also of its session and its last request
     Map<String, Object> connection(ZooKeeperConnection client, boolean detailed) {
         ZooKeeperConnectionStats traffic = client.stats();
         Map<String, Object> stats = new LinkedHashMap<>();

@@ -90,7 +90,7 @@ final class SimulatedWireClient {
         boolean isQuiet;
     }
 
-    /// @param answer of a good answer, behind its header
+    /// @param onResponse of a good answer, behind its header
     private record Request(int xid, Consumer<ByteBuf> onResponse) {}
 
     SimulatedWireClient(

@@ -26,7 +26,7 @@ final class SimulatedZooKeeperSocket {
     private boolean isClosed;
 
     /// @param received takes each frame, without its length
-    /// @param ended called once if the node closes the connection
+    /// @param onClosed called once if the node closes the connection
     SimulatedZooKeeperSocket(SimHost host, ZooKeeperHead head, Consumer<ByteBuf> received, Runnable onClosed) {
         this.host = host;
         this.received = received;

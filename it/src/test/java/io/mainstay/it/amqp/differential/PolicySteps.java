@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /// comes later, ours for what is there, too.
 ///
 /// @param queues which say whether the script has such steps
-record PolicySteps(Random random, String prefix, QueueArguments queues) {
+record PolicySteps(Random random, String prefix, QueueArgumentsGenerator queues) {
 
     private static final int POLICIES = 2;
 
@@ -27,12 +27,12 @@ record PolicySteps(Random random, String prefix, QueueArguments queues) {
         return prefix + "p" + number;
     }
 
-    Step step() {
+    ScriptStep step() {
         int number = random.nextInt(POLICIES);
         String name = name(number);
         String path = "policies/%2F/" + name;
         if (random.nextInt(4) == 0) {
-            return new Step(
+            return new ScriptStep(
                     "delete policy " + name,
                     client -> "answered " + client.broker().call("DELETE", path, ""));
         }
@@ -48,14 +48,14 @@ record PolicySteps(Random random, String prefix, QueueArguments queues) {
                                 // Which of two with one priority counts is nobody's promise.
                                 number + POLICIES * random.nextInt(2),
                                 ofExchanges ? alternate() : ofQueues());
-        return new Step(
+        return new ScriptStep(
                 "put policy %s %s".formatted(name, json),
                 client -> "answered " + client.broker().call("PUT", path, json));
     }
 
     private String alternate() {
         return "\"alternate-exchange\":\"%se%d\""
-                .formatted(prefix, random.nextInt(QueueArguments.EXCHANGES));
+                .formatted(prefix, random.nextInt(QueueArgumentsGenerator.EXCHANGES));
     }
 
     private String ofQueues() {
@@ -67,7 +67,7 @@ record PolicySteps(Random random, String prefix, QueueArguments queues) {
                 case 2 ->
                         keys.put(
                                 "overflow",
-                                queues.refusing() ? "\"reject-publish\"" : "\"drop-head\"");
+                                queues.rejecting() ? "\"reject-publish\"" : "\"drop-head\"");
                 case 3 -> keys.put("dead-letter-exchange", "\"\"");
                 default -> {
                     keys.put(

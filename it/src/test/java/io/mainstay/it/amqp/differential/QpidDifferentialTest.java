@@ -18,30 +18,30 @@ class QpidDifferentialTest {
     private static final int SCRIPTS = 100;
     private static final int STEPS = 40;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void clientsOfTheBareProtocolGetTheAnswersOfQpid() throws Exception {
+    void standardAmqpClientsGetTheSameResponsesAsFromQpid() throws Exception {
         assumeTrue(
                 Boolean.getBoolean("mainstay.long") || Long.getLong("mainstay.seed") != null,
                 "some minutes: with --long or --seed");
         assumeTrue(
-                Qpid.isThere(),
+                ReferenceQpid.isAvailable(),
                 "skipped: no Java 17 to 23 for Qpid Broker-J, or not built with --long");
         long seed = Long.getLong("mainstay.seed", 1);
         int scripts = Integer.getInteger("mainstay.scripts", SCRIPTS);
-        List<Script> all =
+        List<AmqpScript> all =
                 LongStream.range(seed, seed + scripts)
-                        .mapToObj(one -> ProperScript.of(one, STEPS))
+                        .mapToObj(one -> StrictScriptMaker.of(one, STEPS))
                         .toList();
-        try (Qpid theirs = Qpid.start(folder.resolve("qpid"));
-                NodeProcess ours = NodeProcess.start(folder.resolve("node"))) {
-            Comparison comparison =
-                    new Comparison(theirs.peer(), RabbitMqDifferentialTest.peer(ours));
+        try (ReferenceQpid theirs = ReferenceQpid.start(directory.resolve("qpid"));
+                NodeProcess ours = NodeProcess.start(directory.resolve("node"))) {
+            BrokerComparison comparison =
+                    new BrokerComparison(theirs.peer(), RabbitMqDifferentialTest.peer(ours));
             comparison.compare(all);
             System.out.printf(
                     "QpidDifferentialTest: %d scripts of %d steps, %d differences, %d scripts that Qpid does not answer the same twice (seed %d)%n",
-                    scripts, STEPS, comparison.differences().size(), comparison.unsteady(), seed);
+                    scripts, STEPS, comparison.differences().size(), comparison.nondeterministicCount(), seed);
             assertThat(String.join("\n", comparison.differences())).isEmpty();
         }
     }

@@ -21,25 +21,25 @@ class RabbitMqDifferentialTest {
     private static final int SCRIPTS = 300;
     static final int STEPS = 40;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void clientsGetTheAnswersOfRabbitMq() throws Exception {
+    void clientsGetTheSameResponsesAsFromRabbitMq() throws Exception {
         assumeTrue(
                 Boolean.getBoolean("mainstay.long") || Long.getLong("mainstay.seed") != null,
                 "some minutes: with --long or --seed");
         assumeTrue(
-                RabbitMq.isThere(),
+                ReferenceRabbitMq.isAvailable(),
                 "skipped: no RabbitMQ (package rabbitmq-server, or RABBITMQ_PROGRAM)");
         long seed = Long.getLong("mainstay.seed", 1);
         int scripts = Integer.getInteger("mainstay.scripts", SCRIPTS);
-        List<Script> all =
+        List<AmqpScript> all =
                 LongStream.range(seed, seed + scripts)
                         .mapToObj(RabbitMqDifferentialTest::script)
                         .toList();
-        try (RabbitMq theirs = RabbitMq.start(folder.resolve("rabbitmq"));
-                NodeProcess ours = NodeProcess.start(folder.resolve("node"))) {
-            Comparison comparison = new Comparison(theirs.peer(), peer(ours));
+        try (ReferenceRabbitMq theirs = ReferenceRabbitMq.start(directory.resolve("rabbitmq"));
+                NodeProcess ours = NodeProcess.start(directory.resolve("node"))) {
+            BrokerComparison comparison = new BrokerComparison(theirs.peer(), peer(ours));
             comparison.compare(all);
             String file = System.getProperty("mainstay.write-transcript");
             if (file != null) {
@@ -47,25 +47,25 @@ class RabbitMqDifferentialTest {
             }
             System.out.printf(
                     "RabbitMqDifferentialTest: %d scripts of %d steps, %d differences, %d scripts that RabbitMQ does not answer the same twice (seed %d)%n",
-                    scripts, STEPS, comparison.differences().size(), comparison.unsteady(), seed);
+                    scripts, STEPS, comparison.differences().size(), comparison.nondeterministicCount(), seed);
             assertThat(String.join("\n", comparison.differences())).isEmpty();
         }
     }
 
     /// One in eight reads streams.
-    static Script script(long seed) {
-        return seed % 8 == 0 ? StreamScript.of(seed, STEPS) : ScriptMaker.of(seed, STEPS);
+    static AmqpScript script(long seed) {
+        return seed % 8 == 0 ? StreamScriptMaker.of(seed, STEPS) : ScriptMaker.of(seed, STEPS);
     }
 
-    private static void record(Comparison comparison, String file) throws IOException {
-        List<String> lines = new ArrayList<>(Transcript.HEAD);
+    private static void record(BrokerComparison comparison, String file) throws IOException {
+        List<String> lines = new ArrayList<>(ScriptTranscript.HEADER);
         comparison
                 .transcripts()
-                .forEach((seed, answers) -> lines.addAll(Transcript.lines(script(seed), answers)));
+                .forEach((seed, responses) -> lines.addAll(ScriptTranscript.lines(script(seed), responses)));
         Files.write(Path.of(file), lines);
     }
 
-    static Peer peer(NodeProcess node) {
-        return Peer.on(node.amqpPort(), "http://127.0.0.1:" + node.managementPort() + "/api/");
+    static BrokerEndpoint peer(NodeProcess node) {
+        return BrokerEndpoint.on(node.amqpPort(), "http://127.0.0.1:" + node.managementPort() + "/api/");
     }
 }

@@ -19,29 +19,29 @@ class RabbitMqTranscriptTest {
 
     private static final String FILE = "/amqp/rabbitmq-3.10.8.txt";
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void clientsGetTheAnswersThatRabbitMqGave() throws Exception {
+    void clientsGetTheResponsesRecordedFromRabbitMq() throws Exception {
         StringBuilder differences = new StringBuilder();
-        try (NodeProcess node = NodeProcess.start(folder.resolve("node"))) {
-            for (Transcript transcript : transcripts()) {
-                Script script = RabbitMqDifferentialTest.script(transcript.seed());
-                assertThat(script.steps().stream().map(Step::text))
+        try (NodeProcess node = NodeProcess.start(directory.resolve("node"))) {
+            for (ScriptTranscript transcript : transcripts()) {
+                AmqpScript script = RabbitMqDifferentialTest.script(transcript.seed());
+                assertThat(script.steps().stream().map(ScriptStep::text))
                         .as("the scripts are made in another way now: record them again")
                         .containsExactlyElementsOf(transcript.steps());
                 differences.append(
-                        Scripts.firstDifference(
-                                script, transcript.answers(), RabbitMqDifferentialTest.peer(node)));
+                        ScriptRunner.firstDifference(
+                                script, transcript.outcomes(), RabbitMqDifferentialTest.peer(node)));
             }
         }
         assertThat(differences.toString()).isEmpty();
     }
 
-    private static List<Transcript> transcripts() throws IOException {
+    private static List<ScriptTranscript> transcripts() throws IOException {
         try (InputStream in =
                 Objects.requireNonNull(RabbitMqTranscriptTest.class.getResourceAsStream(FILE))) {
-            return Transcript.read(
+            return ScriptTranscript.read(
                     new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList());
         }
     }

@@ -92,7 +92,7 @@ final class ScriptChannel {
     }
 
     /// Returns when the broker has done what it was sent on this channel.
-    void catchUp() {
+    void awaitProcessed() {
         Channel now = raw();
         if (now.isOpen()) {
             try {
@@ -104,7 +104,7 @@ final class ScriptChannel {
     }
 
     /// Forgets what was seen, and opens the channel if it was closed.
-    void startOver(Connection connection) throws IOException {
+    void reset(Connection connection) throws IOException {
         if (!raw().isOpen()) {
             open(connection);
         }
@@ -196,12 +196,12 @@ final class ScriptChannel {
         }
     }
 
-    synchronized boolean holdsSomething() {
+    synchronized boolean hasUnacked() {
         return !unacked.isEmpty();
     }
 
     /// Whether nothing is unacknowledged, or acknowledged in a transaction that has not ended.
-    synchronized boolean isAtRest() {
+    synchronized boolean isIdle() {
         return unacked.isEmpty() && pending.isEmpty();
     }
 
@@ -217,7 +217,7 @@ final class ScriptChannel {
         } catch (IOException none) {
             // The client knows no such consumer and has asked nobody.
         }
-        while (holdsSomething()) {
+        while (hasUnacked()) {
             settle(0, false, (raw, tag) -> raw.basicAck(tag, false));
         }
     }

@@ -32,28 +32,28 @@ final class ScriptClient implements AutoCloseable {
     private static final long POLL_MS = 3;
 
     /// A broker that nobody knows the answer of has come to rest when it shows the same for so long.
-    private static final long REST_MS = 16;
+    private static final long QUIET_MS = 16;
 
     private static final Pattern TEXT =
             Pattern.compile("(closed: [0-9]+) .*|(returned [0-9]+) [^:]*");
 
     private static final Pattern GENERATED = Pattern.compile("amq\\.gen-[-_A-Za-z0-9]+");
 
-    private final Peer broker;
-    private final Script script;
+    private final BrokerEndpoint broker;
+    private final AmqpScript script;
     private final List<ScriptChannel> channels = new ArrayList<>();
     private final ConcurrentLinkedQueue<String> closes = new ConcurrentLinkedQueue<>();
     private final List<Connection> connections = new ArrayList<>();
     private Channel monitor;
 
-    ScriptClient(Peer broker, Script script) throws IOException, TimeoutException {
+    ScriptClient(BrokerEndpoint broker, AmqpScript script) throws IOException, TimeoutException {
         this.broker = broker;
         this.script = script;
         for (int i = 0; i < CHANNELS; i++) {
             channels.add(new ScriptChannel(i, script.modes().get(i)));
         }
         for (int i = 0; i < CONNECTIONS; i++) {
-            connections.add(connected(i));
+            connections.add(connect(i));
         }
         monitor = connections.getFirst().createChannel();
     }
@@ -65,14 +65,14 @@ final class ScriptClient implements AutoCloseable {
     /// The first channel from `number` on that holds something unacknowledged, or that channel.
     ScriptChannel holder(int number) {
         for (int i = number; i < number + CHANNELS; i++) {
-            if (channels.get(i % CHANNELS).holdsSomething()) {
+            if (channels.get(i % CHANNELS).hasUnacked()) {
                 return channels.get(i % CHANNELS);
             }
         }
         return channels.get(number);
     }
 
-    Peer broker() {
+    BrokerEndpoint broker() {
         return broker;
     }
 
@@ -82,38 +82,38 @@ final class ScriptClient implements AutoCloseable {
 
     /// Does it at a broker that sets the standard.
     ///
-    /// @param patienceMs how long what the step sets off may take, beside what comes at once
-    Answer answer(Step step, long patienceMs) throws Exception {
-        String result = begin(step);
-        Thread.sleep(patienceMs);
-        List<String> seen = look();
+    /// @param settleMs how long what the step sets off may take, beside what comes at once
+    StepOutcome runStep(ScriptStep step, long settleMs) throws Exception {
+        String result = execute(step);
+        Thread.sleep(settleMs);
+        List<String> seen = observe();
         for (long restingSince = System.nanoTime();
-                System.nanoTime() - restingSince < Duration.ofMillis(REST_MS).toNanos(); ) {
+                System.nanoTime() - restingSince < Duration.ofMillis(QUIET_MS).toNanos(); ) {
             Thread.sleep(POLL_MS);
-            List<String> now = look();
+            List<String> now = observe();
             if (!now.equals(seen)) {
                 seen = now;
                 restingSince = System.nanoTime();
             }
         }
-        return end(result, seen);
+        return finishStep(result, seen);
     }
 
     /// Does it at a broker that shall come to the same answer, in time.
-    Answer answer(Step step, Answer expected) throws Exception {
-        String result = begin(step);
+    StepOutcome runStep(ScriptStep step, StepOutcome expected) throws Exception {
+        String result = execute(step);
         long start = System.nanoTime();
-        List<String> seen = look();
+        List<String> seen = observe();
         while (result.equals(expected.result())
                 && !seen.equals(expected.seen())
                 && System.nanoTime() - start < DEADLINE.toNanos()) {
             Thread.sleep(POLL_MS);
-            seen = look();
+            seen = observe();
         }
-        return end(result, seen);
+        return finishStep(result, seen);
     }
 
-    private String begin(Step step) throws Exception {
+    private String execute(ScriptStep step) throws Exception {
         try {
             String result = step.action().run(this).replace(script.prefix(), "");
             return GENERATED.matcher(result).replaceAll("amq.gen-*");
@@ -122,27 +122,27 @@ final class ScriptClient implements AutoCloseable {
         }
     }
 
-    private Answer end(String result, List<String> seen) throws IOException, TimeoutException {
+    private StepOutcome finishStep(String result, List<String> seen) throws IOException, TimeoutException {
         closes.clear();
         for (int i = 0; i < CONNECTIONS; i++) {
             Connection connection = connections.get(i);
             if (!connection.isOpen()) {
-                connections.set(i, connected(i));
+                connections.set(i, connect(i));
                 if (i == 0) {
                     monitor = connections.getFirst().createChannel();
                 }
             } else {
                 for (int channel = 0; channel < CHANNELS; channel++) {
                     if (connectionOf(channel) == i) {
-                        channels.get(channel).startOver(connection);
+                        channels.get(channel).reset(connection);
                     }
                 }
             }
         }
-        return new Answer(result, seen);
+        return new StepOutcome(result, seen);
     }
 
-    private Connection connected(int number) throws IOException, TimeoutException {
+    private Connection connect(int number) throws IOException, TimeoutException {
         Connection opened = broker.factory().newConnection();
         opened.addShutdownListener(
                 cause -> closes.add("connection %s %s".formatted(number, reason(cause))));
@@ -155,13 +155,13 @@ final class ScriptClient implements AutoCloseable {
     }
 
     /// What has come in this step, and what is there now: of each queue its messages and consumers.
-    private List<String> look() throws IOException {
+    private List<String> observe() throws IOException {
         for (int i = 0; i < CONNECTIONS; i++) {
             awaitReason(i);
         }
         // Whatever a channel was sent before this is done.
         for (ScriptChannel channel : channels) {
-            channel.catchUp();
+            channel.awaitProcessed();
         }
         List<String> counts = new ArrayList<>();
         for (String queue : script.queues()) {
@@ -176,7 +176,7 @@ final class ScriptClient implements AutoCloseable {
             seen.removeIf(line -> line.contains(" got "));
         }
         seen.add(String.join(", ", counts));
-        return seen.stream().map(this::shown).toList();
+        return seen.stream().map(this::normalize).toList();
     }
 
     /// A connection that is closed is so before its listeners are told why.
@@ -191,9 +191,9 @@ final class ScriptClient implements AutoCloseable {
                                         .anyMatch(line -> line.startsWith("connection " + number)));
     }
 
-    private String shown(String line) {
+    private String normalize(String line) {
         String own = line.replace(script.prefix(), "");
-        return script.texts() ? own : TEXT.matcher(own).replaceFirst("$1$2");
+        return script.comparesErrorTexts() ? own : TEXT.matcher(own).replaceFirst("$1$2");
     }
 
     private void count(String queue, List<String> counts) throws IOException {
@@ -234,16 +234,16 @@ final class ScriptClient implements AutoCloseable {
     }
 
     /// Deletes what the script may have left.
-    static void clean(Peer broker, Script script) throws Exception {
+    static void clean(BrokerEndpoint broker, AmqpScript script) throws Exception {
         for (String policy : script.policies()) {
             broker.call("DELETE", "policies/%2F/" + policy, "");
         }
         try (Connection cleaner = broker.factory().newConnection()) {
             for (String queue : script.queues()) {
-                tryTo(cleaner, channel -> channel.queueDelete(queue));
+                runIgnoringFailure(cleaner, channel -> channel.queueDelete(queue));
             }
             for (String exchange : script.exchanges()) {
-                tryTo(cleaner, channel -> channel.exchangeDelete(exchange));
+                runIgnoringFailure(cleaner, channel -> channel.exchangeDelete(exchange));
             }
         }
     }
@@ -253,7 +253,7 @@ final class ScriptClient implements AutoCloseable {
     }
 
     /// On a channel of its own: to some brokers it is an error to delete what is not there.
-    private static void tryTo(Connection cleaner, Cleaning cleaning) throws IOException {
+    private static void runIgnoringFailure(Connection cleaner, Cleaning cleaning) throws IOException {
         Channel channel = cleaner.createChannel();
         try {
             cleaning.run(channel);

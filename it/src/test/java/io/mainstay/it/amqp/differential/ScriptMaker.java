@@ -18,45 +18,45 @@ final class ScriptMaker {
     private static final List<String> TYPES = List.of("direct", "fanout", "topic", "headers");
 
     /// Of sixteen scripts one is about returns, and all of these seeds and up.
-    private static final int RETURNING = 9;
+    private static final int REQUEUE_HEAVY = 9;
 
-    private static final long ALL_RETURNING = 1_000_000;
+    private static final long ALL_REQUEUE_HEAVY_FROM = 1_000_000;
 
     private final Random random;
     private final String prefix;
-    private final QueueArguments queueArguments;
+    private final QueueArgumentsGenerator queueArguments;
     private final List<ScriptChannel.Mode> modes;
     private final boolean globalPrefetch;
     private final PolicySteps policies;
 
     /// Messages come and go back over and over again, most of them in transactions.
-    private final boolean returning;
+    private final boolean requeueHeavy;
 
-    private final List<Step> declarations = new ArrayList<>();
+    private final List<ScriptStep> declarations = new ArrayList<>();
     private int bodies;
 
     private ScriptMaker(long seed) {
         random = new Random(seed);
-        returning = seed % 16 == RETURNING || seed >= ALL_RETURNING;
+        requeueHeavy = seed % 16 == REQUEUE_HEAVY || seed >= ALL_REQUEUE_HEAVY_FROM;
         prefix = "script-" + seed + "-";
         modes =
                 List.of(
                         ScriptChannel.Mode.CONFIRM,
                         ScriptChannel.Mode.PLAIN,
-                        oneIn(2) || returning
+                        oneIn(2) || requeueHeavy
                                 ? ScriptChannel.Mode.TRANSACTION
                                 : ScriptChannel.Mode.PLAIN,
                         ScriptChannel.Mode.PLAIN);
         // Quorum queues and messages that expire have scripts of their own: the ones are slow to
         // make, the others to wait for.
-        queueArguments = new QueueArguments(random, prefix, oneIn(5), oneIn(4), oneIn(4), oneIn(4));
+        queueArguments = new QueueArgumentsGenerator(random, prefix, oneIn(5), oneIn(4), oneIn(4), oneIn(4));
         globalPrefetch = oneIn(2);
         policies = new PolicySteps(random, prefix, queueArguments);
     }
 
-    static Script of(long seed, int steps) {
+    static AmqpScript of(long seed, int steps) {
         ScriptMaker maker = new ScriptMaker(seed);
-        List<Step> made = new ArrayList<>();
+        List<ScriptStep> made = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             made.add(maker.declareQueue(i));
         }
@@ -64,31 +64,31 @@ final class ScriptMaker {
         while (made.size() < steps) {
             made.add(maker.step());
         }
-        return new Script(
+        return new AmqpScript(
                 seed,
                 maker.prefix,
-                IntStream.range(0, QueueArguments.QUEUES)
+                IntStream.range(0, QueueArgumentsGenerator.QUEUES)
                         .mapToObj(i -> maker.prefix + "q" + i)
                         .toList(),
                 maker.exchanges(),
                 maker.policies.names(),
                 maker.modes,
                 true,
-                maker.queueArguments.quorum() ? Script.Counted.MESSAGES : Script.Counted.ALL,
+                maker.queueArguments.quorum() ? AmqpScript.ComparedCounts.MESSAGES : AmqpScript.ComparedCounts.ALL,
                 maker.queueArguments.expiring() ? 120 : 0,
-                Script.shown(maker.prefix, made));
+                AmqpScript.withoutPrefix(maker.prefix, made));
     }
 
     private List<String> exchanges() {
         List<String> names = new ArrayList<>();
-        for (int i = 0; i < QueueArguments.EXCHANGES; i++) {
+        for (int i = 0; i < QueueArgumentsGenerator.EXCHANGES; i++) {
             names.add(prefix + "e" + i);
         }
-        names.add(prefix + HashSteps.EXCHANGE);
+        names.add(prefix + HashExchangeSteps.EXCHANGE);
         return names;
     }
 
-    private Step returningStep() {
+    private ScriptStep requeueHeavyStep() {
         return switch (random.nextInt(20)) {
             case 0, 1, 2, 3 -> oneIn(2) ? publishTogether() : publish();
             case 4, 5 -> consume();
@@ -100,18 +100,18 @@ final class ScriptMaker {
         };
     }
 
-    private Step step() {
-        if (returning) {
-            return returningStep();
+    private ScriptStep step() {
+        if (requeueHeavy) {
+            return requeueHeavyStep();
         }
         if (queueArguments.policies() && oneIn(12)) {
             return policies.step();
         }
         return switch (random.nextInt(43)) {
-            case 0 -> declareQueue(random.nextInt(QueueArguments.QUEUES));
+            case 0 -> declareQueue(random.nextInt(QueueArgumentsGenerator.QUEUES));
             case 1 ->
-                    oneIn(2) ? declareAgain() : declareQueue(random.nextInt(QueueArguments.QUEUES));
-            case 2 -> declareExchange(random.nextInt(QueueArguments.EXCHANGES));
+                    oneIn(2) ? declareAgain() : declareQueue(random.nextInt(QueueArgumentsGenerator.QUEUES));
+            case 2 -> declareExchange(random.nextInt(QueueArgumentsGenerator.EXCHANGES));
             case 3, 4, 5 -> bind();
             case 6 -> oneIn(2) ? unbind() : bindExchanges();
             case 7, 8, 9, 10, 11, 12, 13, 14, 15 -> publish();
@@ -125,36 +125,36 @@ final class ScriptMaker {
             case 34 -> oneIn(2) ? purge() : passive();
             case 35 -> deleteQueue();
             case 36 -> oneIn(3) ? deleteExchange() : closeChannel();
-            case 37 -> new HashSteps(random, prefix).step(channel());
-            case 38, 39 -> queueArguments.refusing() ? publish() : publishTogether();
-            default -> wrong();
+            case 37 -> new HashExchangeSteps(random, prefix).step(channel());
+            case 38, 39 -> queueArguments.rejecting() ? publish() : publishTogether();
+            default -> invalidStep();
         };
     }
 
-    private Step declareQueue(int number) {
+    private ScriptStep declareQueue(int number) {
         String queue = prefix + "q" + number;
-        Map<String, Object> arguments = queueArguments.make();
+        Map<String, Object> arguments = queueArguments.generate();
         boolean durable = !oneIn(4);
         boolean exclusive = oneIn(8);
         boolean autoDelete = oneIn(8);
-        Step declaration = declareQueue(number, queue, durable, exclusive, autoDelete, arguments);
+        ScriptStep declaration = declareQueue(number, queue, durable, exclusive, autoDelete, arguments);
         declarations.add(declaration);
         return declaration;
     }
 
     /// A client declares what it needs whenever it begins.
-    private Step declareAgain() {
+    private ScriptStep declareAgain() {
         return pick(declarations);
     }
 
-    private static Step declareQueue(
+    private static ScriptStep declareQueue(
             int number,
             String queue,
             boolean durable,
             boolean exclusive,
             boolean autoDelete,
             Map<String, Object> arguments) {
-        return new Step(
+        return new ScriptStep(
                 "declare %s%s%s%s %s"
                         .formatted(
                                 queue,
@@ -174,7 +174,7 @@ final class ScriptMaker {
         return number % ScriptClient.CHANNELS;
     }
 
-    private Step declareExchange(int number) {
+    private ScriptStep declareExchange(int number) {
         String exchange = prefix + "e" + number;
         String type = oneIn(20) ? "bogus" : pick(TYPES);
         boolean durable = oneIn(2);
@@ -184,7 +184,7 @@ final class ScriptMaker {
                 oneIn(4)
                         ? Map.of("alternate-exchange", oneIn(5) ? (Object) 5 : exchange())
                         : Map.of();
-        return new Step(
+        return new ScriptStep(
                 "declare exchange %s %s%s%s%s %s"
                         .formatted(
                                 exchange,
@@ -214,12 +214,12 @@ final class ScriptMaker {
         return arguments;
     }
 
-    private Step bind() {
+    private ScriptStep bind() {
         String queue = queue();
         String exchange = exchange();
         String key = pick(PATTERNS);
         Map<String, Object> arguments = bindingArguments();
-        return new Step(
+        return new ScriptStep(
                 "bind %s to %s with '%s' %s"
                         .formatted(queue, exchange, key, MessageText.value(arguments)),
                 client -> {
@@ -228,11 +228,11 @@ final class ScriptMaker {
                 });
     }
 
-    private Step unbind() {
+    private ScriptStep unbind() {
         String queue = queue();
         String exchange = exchange();
         String key = pick(PATTERNS);
-        return new Step(
+        return new ScriptStep(
                 "unbind %s from %s with '%s'".formatted(queue, exchange, key),
                 client -> {
                     client.raw(1).queueUnbind(queue, exchange, key);
@@ -240,12 +240,12 @@ final class ScriptMaker {
                 });
     }
 
-    private Step bindExchanges() {
+    private ScriptStep bindExchanges() {
         String to = exchange();
         String from = exchange();
         String key = pick(PATTERNS);
         Map<String, Object> arguments = bindingArguments();
-        return new Step(
+        return new ScriptStep(
                 "bind exchange %s to %s with '%s' %s"
                         .formatted(to, from, key, MessageText.value(arguments)),
                 client -> {
@@ -254,7 +254,7 @@ final class ScriptMaker {
                 });
     }
 
-    private Step publish() {
+    private ScriptStep publish() {
         boolean direct = oneIn(2);
         String exchange = direct ? "" : oneIn(5) ? "amq." + pick(TYPES) : exchange();
         String key = direct ? queue() : pick(KEYS);
@@ -262,7 +262,7 @@ final class ScriptMaker {
         BasicProperties properties = properties();
         String body = "m" + bodies++ + "-" + "x".repeat(random.nextInt(6));
         int channel = channel();
-        return new Step(
+        return new ScriptStep(
                 "%s: publish %s to '%s' with '%s'%s"
                         .formatted(
                                 channel,
@@ -280,14 +280,14 @@ final class ScriptMaker {
                                 .publish(exchange, key, mandatory, properties, body));
     }
 
-    private Step publishTogether() {
+    private ScriptStep publishTogether() {
         String queue = queue();
         List<String> together = new ArrayList<>();
         for (int i = 2 + random.nextInt(5); i > 0; i--) {
             together.add("m" + bodies++);
         }
         int channel = channel();
-        return new Step(
+        return new ScriptStep(
                 "%s: publish %s to %s".formatted(channel, together, queue),
                 client -> client.channel(channel).publishTogether(queue, together));
     }
@@ -337,31 +337,31 @@ final class ScriptMaker {
         return made.build();
     }
 
-    private Step get() {
+    private ScriptStep get() {
         String queue = queue();
         // RabbitMQ counts what was got against the prefetch of a channel that is set later, and
         // not that it is acknowledged.
-        boolean autoAck = acknowledged() || globalPrefetch;
+        boolean autoAck = usesAutoAck() || globalPrefetch;
         int channel = channel();
-        return new Step(
+        return new ScriptStep(
                 "%s: get from %s%s".formatted(channel, queue, autoAck ? " acknowledged" : ""),
                 client -> client.channel(channel).get(queue, autoAck));
     }
 
-    private Step consume() {
+    private ScriptStep consume() {
         String queue = queue();
         int channel = channel();
         // One tag for each channel: a second consumer is an error, and the order of deliveries of
         // two consumers nobody's promise.
         String tag = "consumer-" + channel;
-        boolean autoAck = acknowledged();
+        boolean autoAck = usesAutoAck();
         // RabbitMQ's quorum queues do not look at it, ours do.
         boolean exclusive = oneIn(8) && !queueArguments.quorum();
         Map<String, Object> arguments =
                 oneIn(6)
                         ? Map.of("x-priority", oneIn(4) ? (Object) "high" : random.nextInt(5) - 2)
                         : Map.of();
-        return new Step(
+        return new ScriptStep(
                 "%s: consume %s%s%s %s"
                         .formatted(
                                 channel,
@@ -374,13 +374,13 @@ final class ScriptMaker {
     }
 
     /// Our queues that refuse count what is delivered and not acknowledged, RabbitMQ's do not.
-    private boolean acknowledged() {
-        return queueArguments.refusing() || oneIn(3);
+    private boolean usesAutoAck() {
+        return queueArguments.rejecting() || oneIn(3);
     }
 
-    private Step cancel() {
+    private ScriptStep cancel() {
         int channel = channel();
-        return new Step(
+        return new ScriptStep(
                 channel + ": cancel",
                 client -> {
                     client.raw(channel).basicCancel("consumer-" + channel);
@@ -388,14 +388,14 @@ final class ScriptMaker {
                 });
     }
 
-    private Step settle() {
+    private ScriptStep settle() {
         int channel = channel();
         int place = random.nextInt(4);
         boolean multiple = oneIn(4);
         boolean requeue = oneIn(2);
         return switch (random.nextInt(3)) {
             case 0 ->
-                    new Step(
+                    new ScriptStep(
                             "from %s: ack %s%s"
                                     .formatted(channel, place, multiple ? " multiple" : ""),
                             client ->
@@ -405,7 +405,7 @@ final class ScriptMaker {
                                                     multiple,
                                                     (raw, tag) -> raw.basicAck(tag, multiple)));
             case 1 ->
-                    new Step(
+                    new ScriptStep(
                             "from %s: nack %s%s%s"
                                     .formatted(
                                             channel,
@@ -420,7 +420,7 @@ final class ScriptMaker {
                                                     (raw, tag) ->
                                                             raw.basicNack(tag, multiple, requeue)));
             default ->
-                    new Step(
+                    new ScriptStep(
                             "from %s: reject %s%s"
                                     .formatted(channel, place, requeue ? " requeue" : ""),
                             client ->
@@ -432,16 +432,16 @@ final class ScriptMaker {
         };
     }
 
-    private Step recover() {
+    private ScriptStep recover() {
         int channel = channel();
-        return new Step(channel + ": recover", client -> client.channel(channel).recover());
+        return new ScriptStep(channel + ": recover", client -> client.channel(channel).recover());
     }
 
-    private Step qos() {
+    private ScriptStep qos() {
         int channel = channel();
         int count = random.nextInt(4);
         boolean global = globalPrefetch && oneIn(2);
-        return new Step(
+        return new ScriptStep(
                 "%s: qos %s%s".formatted(channel, count, global ? " global" : ""),
                 client -> {
                     client.raw(channel).basicQos(count, global);
@@ -449,23 +449,23 @@ final class ScriptMaker {
                 });
     }
 
-    private Step transaction() {
+    private ScriptStep transaction() {
         return oneIn(3)
-                ? new Step("2: rollback", client -> client.channel(2).rollback())
-                : new Step("2: commit", client -> client.channel(2).commit());
+                ? new ScriptStep("2: rollback", client -> client.channel(2).rollback())
+                : new ScriptStep("2: commit", client -> client.channel(2).commit());
     }
 
-    private Step purge() {
+    private ScriptStep purge() {
         String queue = queue();
-        return new Step(
+        return new ScriptStep(
                 "purge " + queue,
                 client -> "purged " + client.raw(1).queuePurge(queue).getMessageCount());
     }
 
-    private Step passive() {
+    private ScriptStep passive() {
         boolean exchange = oneIn(2);
         String name = exchange ? exchange() : queue();
-        return new Step(
+        return new ScriptStep(
                 "is there " + name,
                 client -> {
                     if (exchange) {
@@ -476,12 +476,12 @@ final class ScriptMaker {
                 });
     }
 
-    private Step deleteQueue() {
+    private ScriptStep deleteQueue() {
         String queue = queue();
         // RabbitMQ's quorum queues know no conditions, ours do.
         boolean ifUnused = oneIn(3) && !queueArguments.quorum();
         boolean ifEmpty = oneIn(3) && !queueArguments.quorum();
-        return new Step(
+        return new ScriptStep(
                 "delete %s%s%s"
                         .formatted(queue, ifUnused ? " if unused" : "", ifEmpty ? " if empty" : ""),
                 client ->
@@ -491,10 +491,10 @@ final class ScriptMaker {
                                         .getMessageCount());
     }
 
-    private Step deleteExchange() {
+    private ScriptStep deleteExchange() {
         String exchange = exchange();
         boolean ifUnused = oneIn(2);
-        return new Step(
+        return new ScriptStep(
                 "delete exchange %s%s".formatted(exchange, ifUnused ? " if unused" : ""),
                 client -> {
                     client.raw(1).exchangeDelete(exchange, ifUnused);
@@ -502,9 +502,9 @@ final class ScriptMaker {
                 });
     }
 
-    private Step closeChannel() {
+    private ScriptStep closeChannel() {
         int channel = channel();
-        return new Step(
+        return new ScriptStep(
                 channel + ": close",
                 client -> {
                     client.raw(channel).close();
@@ -513,20 +513,20 @@ final class ScriptMaker {
     }
 
     /// What no client should do.
-    private Step wrong() {
-        return new WrongSteps(random, prefix).step(channel());
+    private ScriptStep invalidStep() {
+        return new InvalidSteps(random, prefix).step(channel());
     }
 
     private String queue() {
-        return prefix + "q" + random.nextInt(QueueArguments.QUEUES);
+        return prefix + "q" + random.nextInt(QueueArgumentsGenerator.QUEUES);
     }
 
     private String exchange() {
-        return prefix + "e" + random.nextInt(QueueArguments.EXCHANGES);
+        return prefix + "e" + random.nextInt(QueueArgumentsGenerator.EXCHANGES);
     }
 
     private int channel() {
-        return returning && !oneIn(4) ? 2 : random.nextInt(ScriptClient.CHANNELS);
+        return requeueHeavy && !oneIn(4) ? 2 : random.nextInt(ScriptClient.CHANNELS);
     }
 
     private boolean oneIn(int count) {

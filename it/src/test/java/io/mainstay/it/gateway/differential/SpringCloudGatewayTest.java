@@ -2,8 +2,8 @@ package io.mainstay.it.gateway.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.gateway.differential.Mirror.Seen;
-import io.mainstay.it.gateway.differential.Question.Reply;
+import io.mainstay.it.gateway.differential.RecordingUpstream.RecordedRequest;
+import io.mainstay.it.gateway.differential.RawHttpRequest.Reply;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
@@ -24,16 +24,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Seven requests for each predicate and filter; with `-Dmainstay.long=true` fifty, and more until each predicate has held and not held often enough. Differences that are
-/// meant stand in [Deviations]. How often each came is written to `target/gateway-differential.txt`.
+/// Seven requests for each predicate and filter; with `-Dmainstay.long=true` fifty, and more until
+/// each predicate has held and not held often enough. Differences that are meant stand in
+/// [GatewayDeviations]. How often each came is written to `target/gateway-differential.txt`.
 class SpringCloudGatewayTest {
 
     /// For one predicate to hold and not to hold often enough.
-    private static final int MOST = 500;
+    private static final int MAX_REQUESTS = 500;
 
-    private static final Duration READY = Duration.ofSeconds(120);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static JavaProcess peer(int port, Path routes, Path log) {
         Path target =
@@ -55,7 +56,7 @@ class SpringCloudGatewayTest {
                                 log));
         Conditions.await(
                 "Spring Cloud Gateway's first answer",
-                READY,
+                START_TIMEOUT,
                 () -> {
                     if (!process.isAlive()) {
                         throw new AssertionError("it ended:\n" + process.log());
@@ -66,16 +67,16 @@ class SpringCloudGatewayTest {
     }
 
     @Test
-    void bothDoTheSame() throws Exception {
+    void bothGatewaysBehaveTheSame() throws Exception {
         int ours = ReservedPorts.reserve();
         int theirs = ReservedPorts.reserve();
-        Path routes = folder.resolve("routes.yml");
-        try (Mirror service = new Mirror()) {
-            Files.writeString(routes, Questions.routes(service.port()));
-            try (JavaProcess peer = peer(theirs, routes, folder.resolve("peer.log"));
+        Path routes = directory.resolve("routes.yml");
+        try (RecordingUpstream service = new RecordingUpstream()) {
+            Files.writeString(routes, GatewayRequestGenerator.routes(service.port()));
+            try (JavaProcess peer = peer(theirs, routes, directory.resolve("peer.log"));
                     NodeProcess node =
                             NodeProcess.start(
-                                    folder.resolve("node"),
+                                    directory.resolve("node"),
                                     "gateway.port=" + ours,
                                     "gateway.config=" + routes)) {
                 assertThat(peer.isAlive() && node.process().isAlive()).isTrue();
@@ -84,31 +85,31 @@ class SpringCloudGatewayTest {
         }
     }
 
-    private static void compare(Mirror service, int ours, int theirs) throws Exception {
+    private static void compare(RecordingUpstream service, int ours, int theirs) throws Exception {
         long seed = Long.getLong("mainstay.seed", 1);
         boolean lengthy = Boolean.getBoolean("mainstay.long");
         int each = lengthy ? 50 : 7;
-        Tally tally = new Tally();
-        Questions questions = new Questions(seed);
+        ClauseCoverage tally = new ClauseCoverage();
+        GatewayRequestGenerator questions = new GatewayRequestGenerator(seed);
         Map<String, String> differences = new LinkedHashMap<>();
         List<String> meant = new ArrayList<>();
         int number = 0;
-        for (int kind = 0; kind < Questions.kinds(); kind++) {
-            String about = Questions.about(kind);
+        for (int kind = 0; kind < GatewayRequestGenerator.kinds(); kind++) {
+            String about = GatewayRequestGenerator.clause(kind);
             Set<Boolean> sides = new HashSet<>();
-            for (int i = 0; i < each || lacks(sides, tally, about) && i < MOST; i++) {
-                Question question = questions.next(kind);
-                String expected = answer(service, question, theirs, "t" + ++number);
+            for (int i = 0; i < each || needsMoreRequests(sides, tally, about) && i < MAX_REQUESTS; i++) {
+                RawHttpRequest request = questions.next(kind);
+                String expected = exchange(service, request, theirs, "t" + ++number);
                 boolean held = expected.contains("x-route: [p");
                 sides.add(held);
-                tally.asked(about, Questions.isPredicate(kind), held);
-                String got = answer(service, question, ours, "o" + number);
+                tally.recordRequest(about, GatewayRequestGenerator.isPredicate(kind), held);
+                String got = exchange(service, request, ours, "o" + number);
                 if (!expected.equals(got)) {
-                    String why = Deviations.reason(question, expected, got);
-                    if (why.isEmpty()) {
-                        differences.putIfAbsent(question.route(), told(question, expected, got));
+                    String reason = GatewayDeviations.reason(request, expected, got);
+                    if (reason.isEmpty()) {
+                        differences.putIfAbsent(request.route(), describeDifference(request, expected, got));
                     } else {
-                        meant.add(why);
+                        meant.add(reason);
                     }
                 }
             }
@@ -122,34 +123,34 @@ class SpringCloudGatewayTest {
                                 String.join("\n", new TreeSet<>(meant)),
                                 tally));
         if (lengthy) {
-            assertThat(tally.lacking()).as("nothing was shown about them").isEmpty();
+            assertThat(tally.undercovered()).as("nothing was shown about them").isEmpty();
         }
         assertThat(String.join("\n\n", differences.values())).as("seed %d", seed).isEmpty();
         assertThat(meant).as("most must be equal").hasSizeLessThan(number / 4);
     }
 
     /// Whether more requests help: those about a date in the past do not.
-    private static boolean lacks(Set<Boolean> sides, Tally tally, String about) {
+    private static boolean needsMoreRequests(Set<Boolean> sides, ClauseCoverage tally, String about) {
         return Boolean.getBoolean("mainstay.long") && sides.size() == 2 && !tally.isEnough(about);
     }
 
-    private static String answer(Mirror service, Question question, int port, String number)
+    private static String exchange(RecordingUpstream service, RawHttpRequest request, int port, String number)
             throws Exception {
-        Reply reply = question.ask(port, number);
-        Seen seen = service.take(number);
-        return Comparison.text(seen, reply);
+        Reply reply = request.send(port, number);
+        RecordedRequest seen = service.take(number);
+        return ExchangeNormalizer.text(seen, reply);
     }
 
-    private static String told(Question question, String expected, String got) {
+    private static String describeDifference(RawHttpRequest request, String expected, String got) {
         List<String> theirs = new ArrayList<>(expected.lines().toList());
         List<String> ours = new ArrayList<>(got.lines().toList());
         theirs.removeAll(got.lines().toList());
         ours.removeAll(expected.lines().toList());
         return "%s%n%s%s%nSpring: %s%nours:   %s"
                 .formatted(
-                        question.route(),
-                        question.head(),
-                        question.body(),
+                        request.route(),
+                        request.head(),
+                        request.body(),
                         String.join("\n        ", theirs),
                         String.join("\n        ", ours));
     }

@@ -1,10 +1,10 @@
 package io.mainstay.it.kafka.differential;
 
-import static io.mainstay.it.kafka.differential.Episode.ANY;
-import static io.mainstay.it.kafka.differential.Message.NULL;
-import static io.mainstay.it.kafka.differential.Message.of;
+import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
+import static io.mainstay.it.kafka.differential.KafkaMessage.NULL;
+import static io.mainstay.it.kafka.differential.KafkaMessage.of;
 
-import io.mainstay.it.kafka.differential.Episode.Topic;
+import io.mainstay.it.kafka.differential.RequestEpisode.Topic;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -18,7 +18,7 @@ final class GroupWorkload {
 
     private static final int SESSION_TIMEOUT_MS = 300_000;
 
-    private final Episode e;
+    private final RequestEpisode e;
     private final Topic topic;
     private final String group;
     private final boolean classic;
@@ -26,7 +26,7 @@ final class GroupWorkload {
     private Object member = "";
     private long generation = -1;
 
-    GroupWorkload(Episode episode) {
+    GroupWorkload(RequestEpisode episode) {
         this.e = episode;
         this.topic = e.createTopic("t", 2, List.of());
         this.group = e.name("g");
@@ -56,7 +56,7 @@ final class GroupWorkload {
         }
     }
 
-    private Message membership() {
+    private KafkaMessage membership() {
         return of(
                 "group_id", group,
                 "member_id", member,
@@ -71,7 +71,7 @@ final class GroupWorkload {
             joinClassic();
         } else if (generation < 0) {
             member = e.name("m");
-            Message request =
+            KafkaMessage request =
                     membership()
                             .with(
                                     "member_epoch", 0,
@@ -80,7 +80,7 @@ final class GroupWorkload {
                                     "server_assignor",
                                             e.pick(NULL, NULL, "range", "uniform", "none"),
                                     "topic_partitions", List.of());
-            Message response = e.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 0, ANY, request);
+            KafkaMessage response = e.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 0, ANY, request);
             generation = response.isSuccess() ? response.number("member_epoch") : -1;
         }
     }
@@ -89,7 +89,7 @@ final class GroupWorkload {
         // A consumer's subscription in version 0: the topic, and no user data.
         String subscription =
                 "\0\0\0\0\0\1\0" + (char) topic.name().length() + topic.name() + "\0\0\0\0";
-        Message request =
+        KafkaMessage request =
                 membership()
                         .with(
                                 "session_timeout_ms",
@@ -112,7 +112,7 @@ final class GroupWorkload {
                             request.with("protocols", List.of())));
             return;
         }
-        Message response = e.send(ApiKeys.JOIN_GROUP, 0, ANY, request);
+        KafkaMessage response = e.send(ApiKeys.JOIN_GROUP, 0, ANY, request);
         if (response.errors().contains(Errors.MEMBER_ID_REQUIRED)) {
             response =
                     e.send(
@@ -141,7 +141,7 @@ final class GroupWorkload {
         if (classic || e.oneIn(5)) {
             e.fuzz(ApiKeys.HEARTBEAT, membership());
         } else if (generation > 0) {
-            Message request = membership().with("rebalance_timeout_ms", -1);
+            KafkaMessage request = membership().with("rebalance_timeout_ms", -1);
             e.send(
                     ApiKeys.CONSUMER_GROUP_HEARTBEAT,
                     0,
@@ -175,7 +175,7 @@ final class GroupWorkload {
         generation = -1;
     }
 
-    private Message leaving(Object memberId) {
+    private KafkaMessage leaving(Object memberId) {
         return of(
                 "group_id",
                 group,
@@ -186,7 +186,7 @@ final class GroupWorkload {
     }
 
     private void commit() {
-        Message offset =
+        KafkaMessage offset =
                 of(
                         "partition_index", e.pick(0, 1),
                         "committed_offset", e.random.nextInt(100),
@@ -202,10 +202,10 @@ final class GroupWorkload {
                                 List.of(topic.with("partitions", List.of(offset)))));
     }
 
-    static void fetchOffsets(Episode e, String group, Topic topic) {
+    static void fetchOffsets(RequestEpisode e, String group, Topic topic) {
         boolean all = e.oneIn(3);
         Object topics = all ? NULL : List.of(topic.with("partition_indexes", List.of(0, 1)));
-        Message one = of("group_id", group, "member_epoch", -1, "topics", topics);
+        KafkaMessage one = of("group_id", group, "member_epoch", -1, "topics", topics);
         e.fuzz(
                 ApiKeys.OFFSET_FETCH,
                 all ? 2 : 0,
@@ -217,7 +217,7 @@ final class GroupWorkload {
         e.fuzz(
                 ApiKeys.FIND_COORDINATOR,
                 of("key", group, "key_type", 0, "coordinator_keys", List.of(group)));
-        Message request =
+        KafkaMessage request =
                 of(
                         "groups",
                         List.of(group),
@@ -242,7 +242,7 @@ final class GroupWorkload {
     }
 
     private void deleteOffsets() {
-        Message partitions =
+        KafkaMessage partitions =
                 topic.with("partitions", List.of(of("partition_index", e.pick(0, 1, 2))));
         e.fuzz(ApiKeys.OFFSET_DELETE, of("group_id", group, "topics", List.of(partitions)));
     }

@@ -22,9 +22,9 @@ import java.util.function.Consumer;
 
 /// Sends seeded request sequences to a node and to Apache Kafka, and compares the responses.
 ///
-/// All differences that no [Deviation] covers go to `target/kafka-differences.txt`, and all requests
-/// and responses to `target/kafka-transcript.txt`. `-Dmainstay.seed` sets the first seed and
-/// `-Dmainstay.episodes` the number of episodes.
+/// All differences that no [KafkaDeviation] covers go to `target/kafka-differences.txt`, and all
+/// requests and responses to `target/kafka-transcript.txt`. `-Dmainstay.seed` sets the first seed
+/// and `-Dmainstay.episodes` the number of episodes.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 @Timeout(3_600)
 class KafkaDifferentialTest {
@@ -32,7 +32,7 @@ class KafkaDifferentialTest {
     private static final long FIRST_SEED = Long.getLong("mainstay.seed", 0);
     private static final int EPISODES = Integer.getInteger("mainstay.episodes", 96);
 
-    private static final List<Consumer<Episode>> WORKLOADS =
+    private static final List<Consumer<RequestEpisode>> WORKLOADS =
             List.of(
                     episode -> new TopicWorkload(episode).run(),
                     episode -> new RecordWorkload(episode).run(),
@@ -59,18 +59,18 @@ class KafkaDifferentialTest {
             """
                     .formatted(
                             "org.apache.kafka.common.security",
-                            Connection.USER,
-                            Connection.PASSWORD);
+                            KafkaWireConnection.USER,
+                            KafkaWireConnection.PASSWORD);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void responsesEqualKafkasExceptForDocumentedDeviations() throws Exception {
-        try (KafkaProcess broker = KafkaProcess.start(folder.resolve("kafka"), BROKER_SETTINGS);
-                NodeProcess node = NodeProcess.start(folder.resolve("node"));
-                Connection toKafka = new Connection(broker.port(), true);
-                Connection toNode = new Connection(node.kafkaPort(), true)) {
-            addAdmin(node, Connection.USER);
+        try (KafkaProcess broker = KafkaProcess.start(directory.resolve("kafka"), BROKER_SETTINGS);
+                NodeProcess node = NodeProcess.start(directory.resolve("node"));
+                KafkaWireConnection toKafka = new KafkaWireConnection(broker.port(), true);
+                KafkaWireConnection toNode = new KafkaWireConnection(node.kafkaPort(), true)) {
+            addAdmin(node, KafkaWireConnection.USER);
             addAdmin(node, SecurityWorkload.SCRAM_USER);
             ServerPair servers = new ServerPair(toKafka, toNode);
             List<String> transcript = new ArrayList<>();
@@ -100,11 +100,11 @@ class KafkaDifferentialTest {
 
     /// Returns whether the episode ran to its end.
     private static boolean run(ServerPair servers, long seed, List<String> transcript) {
-        Episode episode = new Episode(servers, seed, transcript);
+        RequestEpisode episode = new RequestEpisode(servers, seed, transcript);
         try {
             WORKLOADS.get(Math.floorMod(seed, WORKLOADS.size())).accept(episode);
             return true;
-        } catch (Episode.Diverged diverged) {
+        } catch (RequestEpisode.Diverged diverged) {
             return false;
         } catch (RuntimeException | AssertionError failure) {
             servers.findings()
@@ -117,7 +117,7 @@ class KafkaDifferentialTest {
         }
     }
 
-    private static void runSecurity(Episode episode) {
+    private static void runSecurity(RequestEpisode episode) {
         SecurityWorkload workload = new SecurityWorkload(episode);
         try {
             workload.run();
@@ -127,13 +127,13 @@ class KafkaDifferentialTest {
     }
 
     private static void addAdmin(NodeProcess node, String user) throws Exception {
-        String credentials = Connection.USER + ":" + Connection.PASSWORD;
+        String credentials = KafkaWireConnection.USER + ":" + KafkaWireConnection.PASSWORD;
         int status =
                 TestHttp.call(
                                 "PUT",
                                 node.httpUrl() + "/api/v1/users/" + user,
                                 "{\"role\":\"ADMIN\",\"password\":\"%s\"}"
-                                        .formatted(Connection.PASSWORD),
+                                        .formatted(KafkaWireConnection.PASSWORD),
                                 "application/json",
                                 "Authorization",
                                 "Basic "

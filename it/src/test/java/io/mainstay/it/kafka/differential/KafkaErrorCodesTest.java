@@ -1,7 +1,7 @@
 package io.mainstay.it.kafka.differential;
 
-import static io.mainstay.it.kafka.differential.Message.NULL;
-import static io.mainstay.it.kafka.differential.Message.of;
+import static io.mainstay.it.kafka.differential.KafkaMessage.NULL;
+import static io.mainstay.it.kafka.differential.KafkaMessage.of;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,15 +26,15 @@ import java.util.stream.Stream;
 /// Keeps responses that [KafkaDifferentialTest] observed at Kafka 4.4, without starting a broker.
 class KafkaErrorCodesTest {
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
     private static NodeProcess node;
-    private static Connection client;
+    private static KafkaWireConnection client;
     private static Object topicId;
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(folder);
-        client = new Connection(node.kafkaPort(), false);
+        node = NodeProcess.start(directory);
+        client = new KafkaWireConnection(node.kafkaPort(), false);
         topicId = client.send(ApiKeys.CREATE_TOPICS, 7, creation(topic("t"))).first("topic_id");
         Conditions.await(
                 "the group coordinator",
@@ -51,17 +51,17 @@ class KafkaErrorCodesTest {
         node.close();
     }
 
-    private static Message topic(String name) {
+    private static KafkaMessage topic(String name) {
         return of("name", name, "num_partitions", 1, "replication_factor", 1);
     }
 
-    private static Message creation(Message... topics) {
+    private static KafkaMessage creation(KafkaMessage... topics) {
         return of("topics", List.of(topics));
     }
 
-    private static void expect(ApiKeys api, int version, Message request, Errors... errors) {
-        Message response = client.send(api, version, request);
-        assertThat(response).isNotEqualTo(Message.CLOSED);
+    private static void expect(ApiKeys api, int version, KafkaMessage request, Errors... errors) {
+        KafkaMessage response = client.send(api, version, request);
+        assertThat(response).isNotEqualTo(KafkaMessage.CLOSED);
         assertThat(response.errors()).as("%s %s", api.name, request).containsExactly(errors);
     }
 
@@ -70,8 +70,8 @@ class KafkaErrorCodesTest {
         Object epoch =
                 client.send(ApiKeys.METADATA, 12, of("topics", List.of(of("name", "t"))))
                         .first("leader_epoch");
-        Message partition = of("current_leader_epoch", epoch, "leader_epoch", epoch);
-        Message response =
+        KafkaMessage partition = of("current_leader_epoch", epoch, "leader_epoch", epoch);
+        KafkaMessage response =
                 client.send(
                         ApiKeys.OFFSET_FOR_LEADER_EPOCH,
                         4,
@@ -82,10 +82,10 @@ class KafkaErrorCodesTest {
 
     @Test
     void aFetchChecksTheLeaderEpochBeforeTheOffset() {
-        Message partition =
+        KafkaMessage partition =
                 of("current_leader_epoch", 1000, "fetch_offset", 50, "last_fetched_epoch", -1);
-        Message topic = of("topic", "t", "partitions", List.of(partition));
-        Message request =
+        KafkaMessage topic = of("topic", "t", "partitions", List.of(partition));
+        KafkaMessage request =
                 of(
                         "replica_id",
                         -1,
@@ -110,10 +110,10 @@ class KafkaErrorCodesTest {
                 7,
                 creation(topic("__transaction_state")),
                 Errors.INVALID_REQUEST);
-        Message noValue =
+        KafkaMessage noValue =
                 topic("u").with("configs", List.of(of("name", "retention.ms", "value", NULL)));
         expect(ApiKeys.CREATE_TOPICS, 7, creation(noValue), Errors.INVALID_CONFIG);
-        Message growth =
+        KafkaMessage growth =
                 of("name", "t", "count", 3, "assignments", List.of(of("broker_ids", List.of(1))));
         expect(
                 ApiKeys.CREATE_PARTITIONS,
@@ -129,23 +129,23 @@ class KafkaErrorCodesTest {
 
     @Test
     void recordsOfACompactedTopicCannotBeDeleted() {
-        Message compacted =
+        KafkaMessage compacted =
                 topic("compacted")
                         .with("configs", List.of(of("name", "cleanup.policy", "value", "compact")));
         expect(ApiKeys.CREATE_TOPICS, 7, creation(compacted));
-        Message all = of("name", "compacted", "partitions", List.of(of("offset", -1)));
+        KafkaMessage all = of("name", "compacted", "partitions", List.of(of("offset", -1)));
         expect(ApiKeys.DELETE_RECORDS, 2, of("topics", List.of(all)), Errors.POLICY_VIOLATION);
     }
 
     @Test
     void aClientThatExpectsAnotherClusterIsSentBackToItsBootstrapServers() {
-        Message request = TopicWorkload.SOFTWARE.with("cluster_id", "another", "node_id", 1);
+        KafkaMessage request = TopicWorkload.SOFTWARE.with("cluster_id", "another", "node_id", 1);
         expect(ApiKeys.API_VERSIONS, 5, request, Errors.REBOOTSTRAP_REQUIRED);
     }
 
     @Test
     void offsetsOfUnknownPartitionsCannotBeDeleted() {
-        Message offset =
+        KafkaMessage offset =
                 of(
                         "name",
                         "t",
@@ -161,7 +161,7 @@ class KafkaErrorCodesTest {
                         -1,
                         "topics",
                         List.of(offset)));
-        Message unknown = of("name", "t", "partitions", List.of(of("partition_index", 5)));
+        KafkaMessage unknown = of("name", "t", "partitions", List.of(of("partition_index", 5)));
         expect(
                 ApiKeys.OFFSET_DELETE,
                 0,
@@ -171,13 +171,13 @@ class KafkaErrorCodesTest {
 
     @Test
     void malformedShareRequestsAreRejected() {
-        Message member = of("group_id", "s", "member_id", "m");
+        KafkaMessage member = of("group_id", "s", "member_id", "m");
         expect(ApiKeys.SHARE_FETCH, 1, member.with("group_id", NULL), Errors.INVALID_REQUEST);
         expect(ApiKeys.SHARE_ACKNOWLEDGE, 1, member, Errors.INVALID_SHARE_SESSION_EPOCH);
         expect(ApiKeys.SHARE_FETCH, 1, member);
-        Message backwards =
+        KafkaMessage backwards =
                 of("first_offset", 3, "last_offset", 2, "acknowledge_types", List.of(1));
-        Message topic =
+        KafkaMessage topic =
                 of(
                         "topic_id",
                         topicId,
@@ -192,11 +192,11 @@ class KafkaErrorCodesTest {
 
     @Test
     void everyResetOfAShareGroupTakesEffect() {
-        Message all = of("groups", List.of(of("group_id", "reset")));
+        KafkaMessage all = of("groups", List.of(of("group_id", "reset")));
         for (long offset : List.of(8L, 4L, 6L)) {
-            Message topic =
+            KafkaMessage topic =
                     of("topic_name", "t", "partitions", List.of(of("start_offset", offset)));
-            Message reset = of("group_id", "reset", "topics", List.of(topic));
+            KafkaMessage reset = of("group_id", "reset", "topics", List.of(topic));
             Conditions.await(
                     "the reset",
                     Duration.ofMinutes(1),
@@ -210,9 +210,9 @@ class KafkaErrorCodesTest {
 
     @Test
     void subtractingFromAGroupSettingDoesNotSetIt() {
-        Message subtract =
+        KafkaMessage subtract =
                 of("name", "share.auto.offset.reset", "config_operation", 3, "value", "earliest");
-        Message group = of("resource_type", 32, "resource_name", "s", "configs", List.of(subtract));
+        KafkaMessage group = of("resource_type", 32, "resource_name", "s", "configs", List.of(subtract));
         expect(
                 ApiKeys.INCREMENTAL_ALTER_CONFIGS,
                 1,
@@ -222,15 +222,15 @@ class KafkaErrorCodesTest {
 
     @Test
     void aProducerEpochNeedsAProducerId() {
-        Message request = TransactionWorkload.init("x").with("producer_epoch", 3);
+        KafkaMessage request = TransactionWorkload.init("x").with("producer_epoch", 3);
         expect(ApiKeys.INIT_PRODUCER_ID, 4, request, Errors.INVALID_REQUEST);
     }
 
     @Test
     void ambiguousQuotaAndCredentialRequestsAreRejected() {
-        Message rate = of("key", "producer_byte_rate", "value", 1e6);
-        Message user = of("entity_type", "user", "entity_name", "ann", "match", "ann");
-        Message twice = of("entity", List.of(user), "ops", List.of(rate, rate));
+        KafkaMessage rate = of("key", "producer_byte_rate", "value", 1e6);
+        KafkaMessage user = of("entity_type", "user", "entity_name", "ann", "match", "ann");
+        KafkaMessage twice = of("entity", List.of(user), "ops", List.of(rate, rate));
         expect(
                 ApiKeys.ALTER_CLIENT_QUOTAS,
                 1,
@@ -241,7 +241,7 @@ class KafkaErrorCodesTest {
                 1,
                 of("components", List.of(user, user)),
                 Errors.INVALID_REQUEST);
-        Message deletion = of("name", "ann", "mechanism", 1);
+        KafkaMessage deletion = of("name", "ann", "mechanism", 1);
         expect(
                 ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
                 0,
@@ -260,6 +260,6 @@ class KafkaErrorCodesTest {
                         .toList();
         assertThat(documented)
                 .containsExactlyElementsOf(
-                        Stream.of(Deviation.values()).map(Deviation::id).toList());
+                        Stream.of(KafkaDeviation.values()).map(KafkaDeviation::id).toList());
     }
 }

@@ -1,12 +1,12 @@
 package io.mainstay.it.kafka.differential;
 
-import static io.mainstay.it.kafka.differential.Episode.ANY;
-import static io.mainstay.it.kafka.differential.Episode.TIMEOUT_MS;
-import static io.mainstay.it.kafka.differential.Message.NULL;
-import static io.mainstay.it.kafka.differential.Message.of;
+import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
+import static io.mainstay.it.kafka.differential.RequestEpisode.TIMEOUT_MS;
+import static io.mainstay.it.kafka.differential.KafkaMessage.NULL;
+import static io.mainstay.it.kafka.differential.KafkaMessage.of;
 
-import io.mainstay.it.kafka.differential.Batch.Flaw;
-import io.mainstay.it.kafka.differential.Episode.Topic;
+import io.mainstay.it.kafka.differential.ProduceBatch.Flaw;
+import io.mainstay.it.kafka.differential.RequestEpisode.Topic;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -24,14 +24,14 @@ final class RecordWorkload {
     private static final long BASE_MS = START_MS - Duration.ofDays(1).toMillis();
     private static final int PARTITIONS = 2;
 
-    private final Episode e;
+    private final RequestEpisode e;
     private final long[] ends = new long[PARTITIONS];
     private final long[] sequences = new long[PARTITIONS];
     final Topic topic;
 
-    RecordWorkload(Episode episode) {
+    RecordWorkload(RequestEpisode episode) {
         this.e = episode;
-        List<Message> settings = new ArrayList<>();
+        List<KafkaMessage> settings = new ArrayList<>();
         settings.add(
                 setting("cleanup.policy", e.pick("delete", "delete", "compact", "compact,delete")));
         settings.add(
@@ -48,12 +48,12 @@ final class RecordWorkload {
         this.topic = e.createTopic("t", PARTITIONS, settings);
     }
 
-    private static Message setting(String name, String value) {
+    private static KafkaMessage setting(String name, String value) {
         return of("name", name, "value", value);
     }
 
     void run() {
-        Message producer = e.send(ApiKeys.INIT_PRODUCER_ID, 0, ANY, TransactionWorkload.init(NULL));
+        KafkaMessage producer = e.send(ApiKeys.INIT_PRODUCER_ID, 0, ANY, TransactionWorkload.init(NULL));
         for (int i = 0; i < 50; i++) {
             e.<Runnable>pick(
                             this::produce,
@@ -80,8 +80,8 @@ final class RecordWorkload {
     }
 
     /// Returns one to three valid records.
-    List<Message> records() {
-        List<Message> records = new ArrayList<>();
+    List<KafkaMessage> records() {
+        List<KafkaMessage> records = new ArrayList<>();
         for (int left = e.random.nextInt(3); left >= 0; left--) {
             records.add(
                     of(
@@ -92,16 +92,16 @@ final class RecordWorkload {
         return records;
     }
 
-    Message produceRequest(int partition, Batch batch) {
-        Message data =
+    KafkaMessage produceRequest(int partition, ProduceBatch batch) {
+        KafkaMessage data =
                 topic.with("partition_data", List.of(of("index", partition, "records", batch)));
         return of("acks", e.pick(1, -1), "timeout_ms", TIMEOUT_MS, "topic_data", List.of(data));
     }
 
     private void produce() {
-        List<Message> records = records();
+        List<KafkaMessage> records = records();
         Flaw flaw = Flaw.NONE;
-        Message last = records.getLast();
+        KafkaMessage last = records.getLast();
         switch (e.random.nextInt(16)) {
             case 0 -> records.add(last.with("key", NULL));
             case 1 -> records.add(last.with("timestamp", START_MS + Duration.ofDays(1).toMillis()));
@@ -113,21 +113,21 @@ final class RecordWorkload {
         CompressionType compression =
                 e.oneIn(2) ? CompressionType.NONE : e.pick(CompressionType.values());
         int partition = partition();
-        Message request =
-                produceRequest(partition, new Batch(-1, -1, -1, false, compression, records, flaw));
+        KafkaMessage request =
+                produceRequest(partition, new ProduceBatch(-1, -1, -1, false, compression, records, flaw));
         if (e.fuzz(ApiKeys.PRODUCE, e.oneIn(12) ? request.with("acks", e.pick(0, 0, 2)) : request)
                 .isSuccess()) {
             ends[partition] += records.size();
         }
     }
 
-    private void produceIdempotently(Message producer) {
+    private void produceIdempotently(KafkaMessage producer) {
         int partition = partition();
-        List<Message> records = records();
+        List<KafkaMessage> records = records();
         long sequence = Math.max(0, sequences[partition] + (e.oneIn(4) ? e.pick(-2, -1, 1) : 0));
         long epoch = e.oneIn(10) ? 1 : 0;
-        Batch batch =
-                new Batch(
+        ProduceBatch batch =
+                new ProduceBatch(
                         producer.number("producer_id"),
                         epoch,
                         sequence,
@@ -153,8 +153,8 @@ final class RecordWorkload {
         return e.oneIn(3) ? 0 : e.random.nextLong(ends[partition] + 2);
     }
 
-    private Message fetchRequest(List<Integer> partitions, boolean mayLimit) {
-        List<Message> wanted = new ArrayList<>();
+    private KafkaMessage fetchRequest(List<Integer> partitions, boolean mayLimit) {
+        List<KafkaMessage> wanted = new ArrayList<>();
         for (int partition : partitions) {
             wanted.add(
                     of(
@@ -193,14 +193,14 @@ final class RecordWorkload {
     private void fetchInSession() {
         e.servers.identifiers.forgetFetchSessions();
         int version = e.pick(7, 11, 12, 13, 18);
-        Message opened =
+        KafkaMessage opened =
                 e.send(
                         ApiKeys.FETCH,
                         version,
                         version,
                         fetchRequest(List.of(0, 1), false).with("session_epoch", 0));
         Object session = opened.get("session_id");
-        Message next =
+        KafkaMessage next =
                 fetchRequest(e.oneIn(2) ? List.of() : List.of(partition()), false)
                         .with("session_id", session);
         e.send(ApiKeys.FETCH, version, version, next.with("session_epoch", e.pick(1, 1, 1, 5)));
@@ -214,7 +214,7 @@ final class RecordWorkload {
     void listOffsets() {
         long timestamp =
                 e.oneIn(2) ? BASE_MS + e.random.nextInt(22) : e.pick(-1, -1, -2, -3, -4, -5, -6, 0);
-        Message partition =
+        KafkaMessage partition =
                 of(
                         "partition_index",
                         partition(),
@@ -222,7 +222,7 @@ final class RecordWorkload {
                         e.pick(-1, 0),
                         "timestamp",
                         timestamp);
-        List<Message> partitions = e.oneIn(20) ? List.of(partition, partition) : List.of(partition);
+        List<KafkaMessage> partitions = e.oneIn(20) ? List.of(partition, partition) : List.of(partition);
         e.fuzz(
                 ApiKeys.LIST_OFFSETS,
                 of(
@@ -237,7 +237,7 @@ final class RecordWorkload {
     }
 
     private void epochEnd() {
-        Message partition =
+        KafkaMessage partition =
                 of(
                         "partition",
                         partition(),
@@ -256,7 +256,7 @@ final class RecordWorkload {
 
     private void deleteRecords() {
         int partition = partition();
-        Message before = of("partition_index", partition, "offset", offset(partition));
+        KafkaMessage before = of("partition_index", partition, "offset", offset(partition));
         e.fuzz(
                 ApiKeys.DELETE_RECORDS,
                 of(

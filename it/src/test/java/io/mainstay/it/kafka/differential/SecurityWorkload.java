@@ -1,8 +1,8 @@
 package io.mainstay.it.kafka.differential;
 
-import static io.mainstay.it.kafka.differential.Episode.ANY;
-import static io.mainstay.it.kafka.differential.Message.NULL;
-import static io.mainstay.it.kafka.differential.Message.of;
+import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
+import static io.mainstay.it.kafka.differential.KafkaMessage.NULL;
+import static io.mainstay.it.kafka.differential.KafkaMessage.of;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -16,9 +16,9 @@ final class SecurityWorkload {
     /// A user that exists on the node, which keeps credentials only for its users.
     static final String SCRAM_USER = "scram";
 
-    private final Episode e;
+    private final RequestEpisode e;
 
-    SecurityWorkload(Episode episode) {
+    SecurityWorkload(RequestEpisode episode) {
         this.e = episode;
     }
 
@@ -41,7 +41,7 @@ final class SecurityWorkload {
 
     /// Removes what does not carry the name of the episode.
     void cleanUp() {
-        Message everything =
+        KafkaMessage everything =
                 of(
                         "resource_type_filter",
                         1,
@@ -51,10 +51,10 @@ final class SecurityWorkload {
                         1,
                         "permission_type",
                         1);
-        for (Connection server : List.of(e.servers.kafka, e.servers.node)) {
+        for (KafkaWireConnection server : List.of(e.servers.kafka, e.servers.node)) {
             server.send(ApiKeys.DELETE_ACLS, 3, of("filters", List.of(everything)));
             for (int mechanism = 1; mechanism <= 2; mechanism++) {
-                Message deletion = of("name", SCRAM_USER, "mechanism", mechanism);
+                KafkaMessage deletion = of("name", SCRAM_USER, "mechanism", mechanism);
                 server.send(
                         ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
                         0,
@@ -65,7 +65,7 @@ final class SecurityWorkload {
     }
 
     private void createAcls() {
-        Message acl =
+        KafkaMessage acl =
                 of(
                         "resource_type", e.pick(2, 3, 5),
                         "resource_name", e.name(e.pick("a", "ab")),
@@ -77,7 +77,7 @@ final class SecurityWorkload {
         e.fuzz(ApiKeys.CREATE_ACLS, of("creations", List.of(acl)));
     }
 
-    private Message aclFilter() {
+    private KafkaMessage aclFilter() {
         return of(
                 "resource_type_filter", e.pick(1, 1, 2, 3),
                 "resource_name_filter", e.pick(NULL, e.name("a"), e.name("ab")),
@@ -97,15 +97,15 @@ final class SecurityWorkload {
     }
 
     private void alterQuotas() {
-        Message user = of("entity_type", "user", "entity_name", e.name("u"));
-        Message client = of("entity_type", "client-id", "entity_name", e.name("c"));
-        List<Message> entity =
+        KafkaMessage user = of("entity_type", "user", "entity_name", e.name("u"));
+        KafkaMessage client = of("entity_type", "client-id", "entity_name", e.name("c"));
+        List<KafkaMessage> entity =
                 e.pick(
                         List.of(user),
                         List.of(client),
                         List.of(user, client),
                         List.of(user, client.with("entity_name", NULL)));
-        Message operation =
+        KafkaMessage operation =
                 of(
                         "key",
                                 e.pick(
@@ -114,7 +114,7 @@ final class SecurityWorkload {
                                         "request_percentage"),
                         "value", e.pick(1e6, 2e6, 50.0),
                         "remove", e.oneIn(4));
-        Message entry =
+        KafkaMessage entry =
                 of(
                         "entity",
                         entity,
@@ -126,8 +126,8 @@ final class SecurityWorkload {
     }
 
     private void describeQuotas() {
-        Message user = of("entity_type", "user", "match_type", 0, "match", e.name("u"));
-        Message client = of("entity_type", "client-id", "match_type", e.pick(1, 2));
+        KafkaMessage user = of("entity_type", "user", "match_type", 0, "match", e.name("u"));
+        KafkaMessage client = of("entity_type", "client-id", "match_type", e.pick(1, 2));
         e.fuzz(
                 ApiKeys.DESCRIBE_CLIENT_QUOTAS,
                 of(
@@ -143,8 +143,8 @@ final class SecurityWorkload {
     }
 
     private void alterScram() {
-        Message deletion = of("name", SCRAM_USER, "mechanism", e.pick(1, 1, 2, 2, 3));
-        Message upsertion =
+        KafkaMessage deletion = of("name", SCRAM_USER, "mechanism", e.pick(1, 1, 2, 2, 3));
+        KafkaMessage upsertion =
                 deletion.with(
                         "iterations",
                         e.pick(4096, 8192, 8192, 100),
@@ -169,15 +169,15 @@ final class SecurityWorkload {
     }
 
     private void describeScram() {
-        Message user = of("name", SCRAM_USER);
+        KafkaMessage user = of("name", SCRAM_USER);
         e.fuzz(
                 ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
                 of("users", e.pick(NULL, List.of(user), List.of(user, user))));
     }
 
     private void authenticate() {
-        try (Connection kafka = new Connection(e.servers.kafka.port(), false);
-                Connection node = new Connection(e.servers.node.port(), false)) {
+        try (KafkaWireConnection kafka = new KafkaWireConnection(e.servers.kafka.port(), false);
+                KafkaWireConnection node = new KafkaWireConnection(e.servers.node.port(), false)) {
             String mechanism = e.oneIn(5) ? "GSSAPI" : "PLAIN";
             int version = exchange(kafka, node, ApiKeys.SASL_HANDSHAKE, of("mechanism", mechanism));
             // After version 0 the token follows without a request header.
@@ -186,14 +186,14 @@ final class SecurityWorkload {
                         kafka,
                         node,
                         ApiKeys.SASL_AUTHENTICATE,
-                        Connection.plainToken(e.oneIn(4) ? "wrong" : Connection.PASSWORD));
+                        KafkaWireConnection.plainToken(e.oneIn(4) ? "wrong" : KafkaWireConnection.PASSWORD));
             }
         } catch (IOException closing) {
             throw new UncheckedIOException(closing);
         }
     }
 
-    private int exchange(Connection kafka, Connection node, ApiKeys api, Message request) {
+    private int exchange(KafkaWireConnection kafka, KafkaWireConnection node, ApiKeys api, KafkaMessage request) {
         int version = e.servers.useVersion(api, 0, ANY, e.random);
         e.compare(
                 api,

@@ -1,6 +1,6 @@
 package io.mainstay.it.kafka.differential;
 
-import static io.mainstay.it.kafka.differential.Message.of;
+import static io.mainstay.it.kafka.differential.KafkaMessage.of;
 
 import io.mainstay.testkit.Conditions;
 
@@ -23,9 +23,9 @@ final class ServerPair {
     private static final Duration DEADLINE = Duration.ofMinutes(1);
     private static final String BARRIER = "__barrier";
 
-    final Connection kafka;
-    final Connection node;
-    final Identifiers identifiers;
+    final KafkaWireConnection kafka;
+    final KafkaWireConnection node;
+    final IdentifierMapping identifiers;
 
     /// How often each version that the node serves was compared.
     private final Map<ApiKeys, TreeMap<Integer, Integer>> uses = new EnumMap<>(ApiKeys.class);
@@ -35,14 +35,14 @@ final class ServerPair {
 
     private long barriers;
 
-    ServerPair(Connection kafka, Connection node) {
+    ServerPair(KafkaWireConnection kafka, KafkaWireConnection node) {
         this.kafka = kafka;
         this.node = node;
         for (Object entry :
                 (List<?>)
                         node.send(ApiKeys.API_VERSIONS, 3, TopicWorkload.SOFTWARE)
                                 .get("api_keys")) {
-            Message range = (Message) entry;
+            KafkaMessage range = (KafkaMessage) entry;
             ApiKeys api = ApiKeys.forId((int) range.number("api_key"));
             TreeMap<Integer, Integer> versions = new TreeMap<>();
             // Produce is advertised from version 0 on, as by Kafka, and served from 3 on.
@@ -55,13 +55,13 @@ final class ServerPair {
         }
         warmUp(kafka);
         warmUp(node);
-        Message metadata =
+        KafkaMessage metadata =
                 node.send(ApiKeys.METADATA, 12, of("topics", List.of(of("name", BARRIER))));
-        identifiers = new Identifiers((Long) metadata.first("leader_epoch"));
+        identifiers = new IdentifierMapping((Long) metadata.first("leader_epoch"));
     }
 
     /// Creates the internal topics and loads the coordinators. Also uses up Kafka's producer id 0.
-    private static void warmUp(Connection server) {
+    private static void warmUp(KafkaWireConnection server) {
         await(
                 server,
                 ApiKeys.METADATA,
@@ -77,7 +77,7 @@ final class ServerPair {
                 of("transactional_id", BARRIER, "transaction_timeout_ms", 60_000));
     }
 
-    private static void await(Connection server, ApiKeys api, int version, Message request) {
+    private static void await(KafkaWireConnection server, ApiKeys api, int version, KafkaMessage request) {
         Conditions.await(
                 api.name + " succeeds",
                 DEADLINE,
@@ -129,14 +129,14 @@ final class ServerPair {
     /// The broker shows new metadata before it has acted on it. A second change is visible only
     /// when the first one, and everything before it, has been applied completely.
     void awaitKafkaMetadata() {
-        Message topic = of("resource_type", 2, "resource_name", BARRIER);
-        Message describe =
+        KafkaMessage topic = of("resource_type", 2, "resource_name", BARRIER);
+        KafkaMessage describe =
                 of(
                         "resources",
                         List.of(topic.with("configuration_keys", List.of("segment.jitter.ms"))));
         for (int i = 0; i < 2; i++) {
             String value = Long.toString(++barriers);
-            Message change =
+            KafkaMessage change =
                     topic.with("configs", List.of(of("name", "segment.jitter.ms", "value", value)));
             kafka.send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, of("resources", List.of(change)));
             Conditions.await(
@@ -151,7 +151,7 @@ final class ServerPair {
 
     /// Waits until Kafka has written the markers of all transactions that have ended.
     void awaitKafkaMarkers() {
-        Message ending =
+        KafkaMessage ending =
                 of("state_filters", List.of("PrepareCommit", "PrepareAbort", "PrepareEpochFence"));
         Conditions.await(
                 "Kafka writes its transaction markers",

@@ -1,11 +1,11 @@
 package io.mainstay.it.kafka.differential;
 
-import static io.mainstay.it.kafka.differential.Episode.ANY;
-import static io.mainstay.it.kafka.differential.Episode.TIMEOUT_MS;
-import static io.mainstay.it.kafka.differential.Message.NULL;
-import static io.mainstay.it.kafka.differential.Message.of;
+import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
+import static io.mainstay.it.kafka.differential.RequestEpisode.TIMEOUT_MS;
+import static io.mainstay.it.kafka.differential.KafkaMessage.NULL;
+import static io.mainstay.it.kafka.differential.KafkaMessage.of;
 
-import io.mainstay.it.kafka.differential.Batch.Flaw;
+import io.mainstay.it.kafka.differential.ProduceBatch.Flaw;
 import io.mainstay.testkit.Conditions;
 
 import org.apache.kafka.common.Uuid;
@@ -22,14 +22,14 @@ final class ShareWorkload {
     private static final int RELEASE = 2;
     private static final int REJECT = 3;
 
-    private final Episode e;
+    private final RequestEpisode e;
     private final RecordWorkload records;
     private final String group;
-    private final Message member;
+    private final KafkaMessage member;
     private int sessionEpoch;
     private int end;
 
-    ShareWorkload(Episode episode) {
+    ShareWorkload(RequestEpisode episode) {
         this.e = episode;
         this.records = new RecordWorkload(e);
         this.group = e.name("s");
@@ -38,8 +38,8 @@ final class ShareWorkload {
     }
 
     void run() {
-        Message earliest = of("name", "share.auto.offset.reset", "value", "earliest");
-        Message resource =
+        KafkaMessage earliest = of("name", "share.auto.offset.reset", "value", "earliest");
+        KafkaMessage resource =
                 of("resource_type", 32, "resource_name", group, "configs", List.of(earliest));
         e.send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 0, ANY, of("resources", List.of(resource)));
         produce();
@@ -63,15 +63,15 @@ final class ShareWorkload {
     }
 
     private void produce() {
-        List<Message> content = records.records();
-        Batch batch = new Batch(-1, -1, -1, false, CompressionType.NONE, content, Flaw.NONE);
+        List<KafkaMessage> content = records.records();
+        ProduceBatch batch = new ProduceBatch(-1, -1, -1, false, CompressionType.NONE, content, Flaw.NONE);
         e.send(ApiKeys.PRODUCE, 0, ANY, records.produceRequest(0, batch));
         end += content.size();
     }
 
     /// Joins, and sends heartbeats until the partitions are assigned. Their number depends on time.
     private void join() {
-        Message first =
+        KafkaMessage first =
                 member.with(
                         "member_epoch", 0, "subscribed_topic_names", List.of(records.topic.name()));
         e.send(
@@ -79,13 +79,13 @@ final class ShareWorkload {
                 0,
                 ANY,
                 e.pick(first.with("group_id", ""), first.with("member_epoch", 3)));
-        for (Connection server : List.of(e.servers.kafka, e.servers.node)) {
+        for (KafkaWireConnection server : List.of(e.servers.kafka, e.servers.node)) {
             long[] epoch = {0};
             Conditions.await(
                     "an assignment",
                     Duration.ofMillis(TIMEOUT_MS),
                     () -> {
-                        Message response =
+                        KafkaMessage response =
                                 server.send(
                                         ApiKeys.SHARE_GROUP_HEARTBEAT,
                                         1,
@@ -96,12 +96,12 @@ final class ShareWorkload {
         }
     }
 
-    private List<Message> partition(Object... fields) {
+    private List<KafkaMessage> partition(Object... fields) {
         return List.of(
                 records.topic.with("partitions", List.of(of("partition_index", 0).with(fields))));
     }
 
-    private Message fetchRequest() {
+    private KafkaMessage fetchRequest() {
         return member.with(
                 "share_session_epoch", sessionEpoch++,
                 "max_wait_ms", 100,
@@ -118,12 +118,12 @@ final class ShareWorkload {
 
     private void acknowledge() {
         int first = e.random.nextInt(end);
-        Message batch =
+        KafkaMessage batch =
                 of(
                         "first_offset", first,
                         "last_offset", Math.min(end - 1, first + e.pick(0, 0, 1)),
                         "acknowledge_types", List.of(e.pick(ACCEPT, ACCEPT, RELEASE, REJECT)));
-        List<Message> batches =
+        List<KafkaMessage> batches =
                 e.oneIn(4)
                         ? e.pick(
                                 List.of(batch, batch.with("first_offset", first - 1)),
@@ -144,8 +144,8 @@ final class ShareWorkload {
     }
 
     private void misuseSession() {
-        Message request = member.with("share_session_epoch", sessionEpoch + 7);
-        Message wrong =
+        KafkaMessage request = member.with("share_session_epoch", sessionEpoch + 7);
+        KafkaMessage wrong =
                 e.pick(
                         request,
                         request.with("member_id", new Uuid(2, 2).toString()),

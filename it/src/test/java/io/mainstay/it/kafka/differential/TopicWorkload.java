@@ -1,11 +1,11 @@
 package io.mainstay.it.kafka.differential;
 
-import static io.mainstay.it.kafka.differential.Episode.ANY;
-import static io.mainstay.it.kafka.differential.Episode.TIMEOUT_MS;
-import static io.mainstay.it.kafka.differential.Message.NULL;
-import static io.mainstay.it.kafka.differential.Message.of;
+import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
+import static io.mainstay.it.kafka.differential.RequestEpisode.TIMEOUT_MS;
+import static io.mainstay.it.kafka.differential.KafkaMessage.NULL;
+import static io.mainstay.it.kafka.differential.KafkaMessage.of;
 
-import io.mainstay.it.kafka.differential.Episode.Topic;
+import io.mainstay.it.kafka.differential.RequestEpisode.Topic;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 /// Creates, describes, configures and deletes topics, and describes the cluster.
 final class TopicWorkload {
 
-    static final Message SOFTWARE =
+    static final KafkaMessage SOFTWARE =
             of(
                     "client_software_name",
                     "differential",
@@ -29,10 +29,10 @@ final class TopicWorkload {
     private static final int BROKER = 4;
     private static final int GROUP = 32;
 
-    private final Episode e;
+    private final RequestEpisode e;
     private final Topic topic;
 
-    TopicWorkload(Episode episode) {
+    TopicWorkload(RequestEpisode episode) {
         this.e = episode;
         this.topic = e.createTopic("t", 1 + e.random.nextInt(3), List.of());
     }
@@ -64,11 +64,11 @@ final class TopicWorkload {
     }
 
     /// One or two entries, which may name the same thing.
-    private List<Message> some(Supplier<Message> entry) {
+    private List<KafkaMessage> some(Supplier<KafkaMessage> entry) {
         return e.oneIn(4) ? List.of(entry.get(), entry.get()) : List.of(entry.get());
     }
 
-    private Message topicSetting() {
+    private KafkaMessage topicSetting() {
         String[] setting =
                 e.pick(
                                 "cleanup.policy=compact",
@@ -95,7 +95,7 @@ final class TopicWorkload {
         return of("name", setting[0], "value", e.oneIn(25) ? NULL : setting[1]);
     }
 
-    private Message groupSetting() {
+    private KafkaMessage groupSetting() {
         String[] setting =
                 e.pick(
                                 "share.auto.offset.reset=earliest",
@@ -123,11 +123,11 @@ final class TopicWorkload {
                         e.oneIn(4)));
     }
 
-    private Message creatable() {
-        Message creatable =
+    private KafkaMessage creatable() {
+        KafkaMessage creatable =
                 of("name", name(), "configs", e.oneIn(2) ? List.of() : List.of(topicSetting()));
         if (e.oneIn(4)) {
-            Message assignment =
+            KafkaMessage assignment =
                     of(
                             "partition_index",
                             0,
@@ -149,7 +149,7 @@ final class TopicWorkload {
     }
 
     private void delete() {
-        List<Message> named = some(() -> of("name", e.name(e.pick("u", "v"))));
+        List<KafkaMessage> named = some(() -> of("name", e.name(e.pick("u", "v"))));
         e.fuzz(
                 ApiKeys.DELETE_TOPICS,
                 of(
@@ -162,7 +162,7 @@ final class TopicWorkload {
     }
 
     private void grow() {
-        Supplier<Message> entry =
+        Supplier<KafkaMessage> entry =
                 () ->
                         of(
                                 "name",
@@ -177,13 +177,13 @@ final class TopicWorkload {
     }
 
     private void metadata() {
-        Message request =
+        KafkaMessage request =
                 of(
                         "allow_auto_topic_creation", e.oneIn(4),
                         "include_cluster_authorized_operations", e.oneIn(2),
                         "include_topic_authorized_operations", e.oneIn(2));
         if (e.oneIn(4)) {
-            Message byId = of("topic_id", topic.id(), "name", e.pick(NULL, ""));
+            KafkaMessage byId = of("topic_id", topic.id(), "name", e.pick(NULL, ""));
             e.fuzz(ApiKeys.METADATA, 12, ANY, request.with("topics", List.of(byId)));
         } else {
             e.fuzz(
@@ -208,7 +208,7 @@ final class TopicWorkload {
     }
 
     private void describeConfigs() {
-        Message resource =
+        KafkaMessage resource =
                 switch (e.random.nextInt(6)) {
                     case 0 -> of("resource_type", BROKER, "resource_name", e.pick("1", "1", "2"));
                     case 1 -> of("resource_type", GROUP, "resource_name", e.name("g"));
@@ -226,7 +226,7 @@ final class TopicWorkload {
                         "include_documentation", e.oneIn(4)));
     }
 
-    private Message alterable(UnaryOperator<Message> complete) {
+    private KafkaMessage alterable(UnaryOperator<KafkaMessage> complete) {
         return e.oneIn(4)
                 ? of(
                         "resource_type",
@@ -245,8 +245,8 @@ final class TopicWorkload {
     }
 
     /// Kafka 4.4 does not respond to an AlterConfigs request that names a resource twice.
-    private List<Message> alterables(UnaryOperator<Message> complete) {
-        List<Message> all = some(() -> alterable(complete));
+    private List<KafkaMessage> alterables(UnaryOperator<KafkaMessage> complete) {
+        List<KafkaMessage> all = some(() -> alterable(complete));
         return all.getFirst().get("resource_name").equals(all.getLast().get("resource_name"))
                 ? all.subList(0, 1)
                 : all;
@@ -259,7 +259,7 @@ final class TopicWorkload {
     }
 
     private void alterIncrementally() {
-        UnaryOperator<Message> operation =
+        UnaryOperator<KafkaMessage> operation =
                 one -> one.with("config_operation", e.pick(0, 0, 0, 1, 2, 3));
         e.fuzz(
                 ApiKeys.INCREMENTAL_ALTER_CONFIGS,
@@ -276,7 +276,7 @@ final class TopicWorkload {
         e.fuzz(
                 ApiKeys.DESCRIBE_CLUSTER,
                 of("include_cluster_authorized_operations", e.oneIn(2), "endpoint_type", 1));
-        Message quorum =
+        KafkaMessage quorum =
                 of(
                         "topic_name",
                         "__cluster_metadata",
@@ -286,7 +286,7 @@ final class TopicWorkload {
     }
 
     private void placement() {
-        List<Message> partitions =
+        List<KafkaMessage> partitions =
                 List.of(topic.with("partitions", List.of(0), "partition_indexes", List.of(0)));
         e.fuzz(ApiKeys.DESCRIBE_LOG_DIRS, of("topics", e.oneIn(3) ? NULL : partitions));
         e.fuzz(
@@ -301,7 +301,7 @@ final class TopicWorkload {
         e.fuzz(
                 ApiKeys.LIST_PARTITION_REASSIGNMENTS,
                 of("timeout_ms", TIMEOUT_MS, "topics", e.oneIn(3) ? NULL : partitions));
-        Message move =
+        KafkaMessage move =
                 of(
                         "partition_index",
                         0,

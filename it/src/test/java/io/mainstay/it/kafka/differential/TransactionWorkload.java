@@ -1,10 +1,10 @@
 package io.mainstay.it.kafka.differential;
 
-import static io.mainstay.it.kafka.differential.Episode.ANY;
-import static io.mainstay.it.kafka.differential.Message.NULL;
-import static io.mainstay.it.kafka.differential.Message.of;
+import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
+import static io.mainstay.it.kafka.differential.KafkaMessage.NULL;
+import static io.mainstay.it.kafka.differential.KafkaMessage.of;
 
-import io.mainstay.it.kafka.differential.Batch.Flaw;
+import io.mainstay.it.kafka.differential.ProduceBatch.Flaw;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -18,7 +18,7 @@ final class TransactionWorkload {
 
     private static final int TRANSACTION_TIMEOUT_MS = 600_000;
 
-    private final Episode e;
+    private final RequestEpisode e;
     private final RecordWorkload records;
     private final String id;
     private final boolean version2;
@@ -26,14 +26,14 @@ final class TransactionWorkload {
     private long producerId;
     private long epoch;
 
-    TransactionWorkload(Episode episode) {
+    TransactionWorkload(RequestEpisode episode) {
         this.e = episode;
         this.records = new RecordWorkload(e);
         this.id = e.name("x");
         this.version2 = e.oneIn(2) && e.servers.serves(ApiKeys.END_TXN, 5);
     }
 
-    static Message init(Object transactionalId) {
+    static KafkaMessage init(Object transactionalId) {
         return of(
                 "transactional_id",
                 transactionalId,
@@ -71,7 +71,7 @@ final class TransactionWorkload {
         }
     }
 
-    private void adopt(Message response) {
+    private void adopt(KafkaMessage response) {
         if (response.isSuccess() && response.number("producer_id") >= 0) {
             producerId = response.number("producer_id");
             if (epoch != response.number("producer_epoch")) {
@@ -86,12 +86,12 @@ final class TransactionWorkload {
         return e.oneIn(12) ? Math.max(0, epoch - 1) : epoch;
     }
 
-    private Message producer() {
+    private KafkaMessage producer() {
         return of("transactional_id", id, "producer_id", producerId, "producer_epoch", epoch());
     }
 
     private void initAgain() {
-        Message request =
+        KafkaMessage request =
                 e.oneIn(2)
                         ? init(id)
                         : init(id).with("producer_id", producerId, "producer_epoch", epoch());
@@ -122,10 +122,10 @@ final class TransactionWorkload {
                             "v3_and_below_topics",
                             List.of(records.topic.with("partitions", List.of(partition)))));
         }
-        List<Message> content = records.records();
+        List<KafkaMessage> content = records.records();
         long sequence = sequences.getOrDefault(partition, 0L) + (e.oneIn(15) ? 1 : 0);
-        Batch batch =
-                new Batch(
+        ProduceBatch batch =
+                new ProduceBatch(
                         producerId,
                         epoch(),
                         sequence,
@@ -133,7 +133,7 @@ final class TransactionWorkload {
                         CompressionType.NONE,
                         content,
                         Flaw.NONE);
-        Message request =
+        KafkaMessage request =
                 records.produceRequest(partition, batch)
                         .with("transactional_id", e.oneIn(25) ? NULL : id);
         if (e.fuzz(ApiKeys.PRODUCE, version2 ? 12 : 0, version2 ? ANY : 11, request).isSuccess()) {
@@ -146,7 +146,7 @@ final class TransactionWorkload {
         if (!version2 && !e.oneIn(8)) {
             e.fuzz(ApiKeys.ADD_OFFSETS_TO_TXN, producer().with("group_id", e.name("g")));
         }
-        Message offset =
+        KafkaMessage offset =
                 of(
                         "partition_index",
                         records.partition(),
@@ -203,7 +203,7 @@ final class TransactionWorkload {
 
     /// Sends what `kafka-transactions.sh abort` sends, for a partition that does not exist.
     private void abortAsAdmin() {
-        Message topic = records.topic.with("partition_indexes", List.of(9));
+        KafkaMessage topic = records.topic.with("partition_indexes", List.of(9));
         e.send(
                 ApiKeys.WRITE_TXN_MARKERS,
                 0,

@@ -29,15 +29,15 @@ class ZooKeeperDifferentialTest {
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");
     private static final int SCRIPTS = LONG ? 3_000 : 80;
     private static final int STEPS = 80;
-    private static final int AT_ONCE = 16;
+    private static final int PARALLELISM = 16;
 
     /// Of each request, error, event and kind of watch in a long run: what comes less often was not compared.
-    private static final int LEAST = 20;
+    private static final int MIN_OCCURRENCES = 20;
 
     @TempDir static Path home;
     private static NodeProcess node;
     private static NIOServerCnxnFactory peer;
-    private static final Coverage COVERAGE = new Coverage();
+    private static final ScriptCoverage COVERAGE = new ScriptCoverage();
 
     @BeforeAll
     static void start() throws Exception {
@@ -58,10 +58,10 @@ class ZooKeeperDifferentialTest {
     }
 
     @Test
-    void clientsCannotTellThemApart() throws Exception {
+    void nodeAndZooKeeperGiveTheSameResponses() throws Exception {
         Long one = Long.getLong("mainstay.seed");
         Map<Long, String> differences = new TreeMap<>();
-        try (ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(PARALLELISM)) {
             Map<Long, Future<String>> runs = new TreeMap<>();
             for (long seed = 0; seed < SCRIPTS; seed++) {
                 long own = one == null ? seed : one;
@@ -83,16 +83,16 @@ class ZooKeeperDifferentialTest {
                 .isEmpty();
         if (LONG && one == null) {
             System.out.println("compared " + COVERAGE);
-            assertThat(COVERAGE.rarerThan(LEAST)).isEmpty();
+            assertThat(COVERAGE.rarerThan(MIN_OCCURRENCES)).isEmpty();
         }
     }
 
     /// The first step that differs, with the two before it; empty: none does.
     private static String difference(long seed) throws Exception {
         String root = "/script" + seed;
-        List<String> wanted = Script.run(seed, peer.getLocalPort(), root, STEPS);
+        List<String> wanted = ZooKeeperScript.run(seed, peer.getLocalPort(), root, STEPS);
         COVERAGE.add(wanted);
-        List<String> got = Script.run(seed, node.zooKeeperPort(), root, STEPS);
+        List<String> got = ZooKeeperScript.run(seed, node.zooKeeperPort(), root, STEPS);
         for (int i = 0; i < Math.max(wanted.size(), got.size()); i++) {
             String expected = i < wanted.size() ? wanted.get(i) : "nothing";
             String actual = i < got.size() ? got.get(i) : "nothing";

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class PublishedClusterSuitesTest {
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static final List<String> CLASSES =
             List.of(
@@ -37,6 +37,6 @@ class PublishedClusterSuitesTest {
     @ParameterizedTest
     @MethodSource("classes")
     void aClusterPassesWhatZooKeeperPasses(String name) {
-        Suite.run("org.apache.curator.framework." + name, true, Set.of(), folder);
+        PublishedSuiteRunner.run("org.apache.curator.framework." + name, true, Set.of(), directory);
     }
 }

@@ -123,7 +123,7 @@ class PublishedSuitesTest {
 
     /// Tests that look into ZooKeeper's server, words of four letters that say nothing about a node, and those of [PublishedClusterSuitesTest].
     /// `docs/protocols/zookeeper.md` has them, too.
-    private static final Set<String> LEFT_OUT =
+    private static final Set<String> EXCLUDED =
             Set.of(
                     "ClientTest.testPathValidation()",
                     "WatcherTest.testWatcherCount()",
@@ -132,7 +132,7 @@ class PublishedSuitesTest {
                     "TestFrameworkEdges.testProtectionWithKilledSession()",
                     "TestCuratorCacheEdges.testServerLoss()");
 
-    @TempDir static Path folder;
+    @TempDir static Path directory;
 
     static Stream<String> classes() {
         String one = System.getProperty("mainstay.suite", "");
@@ -144,6 +144,6 @@ class PublishedSuitesTest {
     @ParameterizedTest
     @MethodSource("classes")
     void aNodePassesWhatZooKeeperPasses(String name) {
-        Suite.run(name, false, LEFT_OUT, folder);
+        PublishedSuiteRunner.run(name, false, EXCLUDED, directory);
     }
 }

@@ -1,4 +1,5 @@
-/// Runs the test suites of ZooKeeper and Curator, as their makers published them, against a node. Start with [NodeConnections].
+/// Runs the test suites of ZooKeeper and Curator, as their makers published them, against a node.
+/// Start with [NodeCnxnFactory].
 @NullMarked
 package io.mainstay.it.zookeeper.suite;
 

@@ -52,7 +52,7 @@ public final class SessionFormats {
 
     private SessionFormats() {}
 
-    /// A call of [CallLink] with one frame.
+    /// A call of [RpcSessionLink] with one frame.
     private record Call(boolean isRequest, long conversation, int number, ByteBuffer frame) {}
 
     /// Sends the frame until the link has counted up to the call's number.

@@ -19,7 +19,7 @@ public final class MessageLoader {
     private final QueueMachine machine;
     private final Consumer<Runnable> readExecutor;
 
-    /// @param readers runs work that reads from the disk
+    /// @param readExecutor runs work that reads from the disk
     public MessageLoader(RaftGroup group, QueueMachine machine, Consumer<Runnable> readExecutor) {
         this.group = group;
         this.machine = machine;
@@ -43,7 +43,7 @@ public final class MessageLoader {
 
     /// Reader thread.
     ///
-    /// @param pieces what [#piecesOf] gave
+    /// @param chunks what [#chunksOf] gave
     public ByteBuffer load(QueueEntry entry, long[] chunks) throws IOException {
         ByteBuffer first = group.payloads().read(entry.address(), entry.bytes());
         if (chunks.length == 0) {

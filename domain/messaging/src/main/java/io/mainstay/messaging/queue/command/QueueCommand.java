@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.command;
 
-/// A change of what queues hold. A *sequence* numbers the messages of a queue; its highest byte is the lane (priority), see [Sequences].
+/// A change of what queues hold. A *sequence* numbers the messages of a queue; its highest byte is
+/// the lane (priority), see [MessageSequence].
 public sealed interface QueueCommand {
 
     /// The queue exists from now on, or has other limits.

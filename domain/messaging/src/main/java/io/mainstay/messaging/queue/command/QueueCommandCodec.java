@@ -88,7 +88,7 @@ public final class QueueCommandCodec {
 
     private QueueCommandCodec() {}
 
-    /// Everything but [Publish], whose message is written by [#publishHead] and its owner.
+    /// Everything but [Publish], whose message is written by [#writePublishHeader] and its owner.
     public static ByteBuffer encode(QueueCommand command) {
         return switch (command) {
             case Open(long queue, long rejectLength, long rejectBytes) ->

@@ -1,10 +1,12 @@
 package io.mainstay.messaging.queue.flow;
 
-/// Whether the consumers of a queue are quick and fall behind all the same: then its publishers take from them what they need to keep up (processor time,
-/// the network), and it is best for both when publishers wait a moment ([HeldBack]). Apply thread only.
+/// Whether the consumers of a queue are quick and fall behind all the same: then its publishers
+/// take from them what they need to keep up (processor time, the network), and it is best for both
+/// when publishers wait a moment ([PublisherThrottle]). Apply thread only.
 ///
-/// A queue whose consumers are slow, or are not there, has a backlog, and a backlog is no reason to slow a publisher. What tells one from the other: at
-/// their present speed quick consumers would be through with what is ready within [#SOON_MS].
+/// A queue whose consumers are slow, or are not there, has a backlog, and a backlog is no reason to
+/// slow a publisher. What tells one from the other: at their present speed quick consumers would be
+/// through with what is ready within [#DRAIN_HORIZON_MS].
 public final class ConsumerLagDetector {
 
     /// Messages that are ready and no sign of anything.

@@ -4,9 +4,11 @@ import io.mainstay.messaging.api.QueueView;
 
 import java.util.List;
 
-/// Whether a session's publishes wait, since consumers of a queue where they go [fall behind][FallingBehind]. Event loop only.
+/// Whether a session's publishes wait, since consumers of a queue where they go [fall
+/// behind][ConsumerLagDetector]. Event loop only.
 ///
-/// It waits for [#MOST_MS] at most and then has as long a time for itself, so a publisher keeps at least half its speed whatever consumers do.
+/// It waits for [#MAX_PAUSE_MS] at most and then has as long a time for itself, so a publisher
+/// keeps at least half its speed whatever consumers do.
 public final class PublisherThrottle {
 
     private static final long MAX_PAUSE_MS = 50;

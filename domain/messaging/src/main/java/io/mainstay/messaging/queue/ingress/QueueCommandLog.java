@@ -3,7 +3,8 @@ package io.mainstay.messaging.queue.ingress;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroup;
 
-/// The log of a raft group with queues, as [Ingress] writes to it: that of this node, or the leader's, wherever it is.
+/// The log of a raft group with queues, as [QueueIngress] writes to it: that of this node, or the
+/// leader's, wherever it is.
 public interface QueueCommandLog {
 
     /// See [RaftGroup#propose].

@@ -104,7 +104,7 @@ public final class QueueIngress {
     /// Takes a message; it goes with [#flush].
     ///
     /// @param targets queue and lane in turn, all of this group
-    /// @param level when it is delivered and answered
+    /// @param durability when it is delivered and answered
     /// @return its bytes, which the sink is told with the answer
     public int publish(
             OutgoingMessage message,
@@ -277,10 +277,11 @@ public final class QueueIngress {
         return due;
     }
 
-    /// Waits for messages that were taken before this call and are not in their queues yet, whether or not somebody waits for their confirms.
+    /// Waits for messages that were taken before this call and are not in their queues yet, whether
+    /// or not somebody waits for their confirms.
     ///
-    /// @param then runs, on any thread, when each of them is applied or refused
-    /// @return false if there are none: then `then` does not run
+    /// @param callback runs, on any thread, when each of them is applied or refused
+    /// @return false if there are none: then `callback` does not run
     public boolean awaitPendingPublishes(Runnable callback) {
         synchronized (lock) {
             int remaining = inFlight + fullBatches.size() + (openBatch == null ? 0 : 1);

@@ -1,4 +1,5 @@
-/// The way of messages and commands into the logs of raft groups with queues. Start at [Ingress].
+/// The way of messages and commands into the logs of raft groups with queues. Start at
+/// [QueueIngress].
 @NullMarked
 package io.mainstay.messaging.queue.ingress;
 

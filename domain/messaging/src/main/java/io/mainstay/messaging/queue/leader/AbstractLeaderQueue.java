@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// One queue at its leader, as its [Dispatcher] and the sessions know it: a [LeaderQueue], whose messages go to one consumer each and are gone when they are
-/// settled, or a [StreamQueue], whose messages stay for everybody. Apply thread only.
+/// One queue at its leader, as its [QueueDispatcher] and the sessions know it: a [LeaderQueue],
+/// whose messages go to one consumer each and are gone when they are settled, or a [StreamQueue],
+/// whose messages stay for everybody. Apply thread only.
 abstract class AbstractLeaderQueue {
 
     final QueueDispatcher dispatcher;
@@ -61,7 +62,7 @@ abstract class AbstractLeaderQueue {
     /// Gives away what can be given; returns whether there is more to do at once.
     abstract boolean deliver();
 
-    /// The time has come for which it asked with [Dispatcher#wake].
+    /// The time has come for which it asked with [QueueDispatcher#wake].
     abstract void onWakeUp();
 
     /// Somebody asked something of it.
@@ -70,19 +71,20 @@ abstract class AbstractLeaderQueue {
     /// A new consumer; returns why there can be none such now, or `null`.
     abstract TopologyOutcome.@Nullable Rejected addConsumer(QueueConsumerState consumer);
 
-    /// One that was subscribed before goes on with what it has in hand, in the place of who it was then; otherwise as [#add].
+    /// One that was subscribed before goes on with what it has in hand, in the place of who it was
+    /// then; otherwise as [#addConsumer].
     abstract TopologyOutcome.@Nullable Rejected resumeConsumer(QueueConsumerState consumer, ResumeState resume);
 
     /// The holder keeps what it was given before.
     ///
     /// @param ranges first and last sequence of each
-    /// @param was who it was then, if this node leads the queue since that time
+    /// @param previous who it was then, if this node leads the queue since that time
     abstract void restoreUnacked(DeliveryOwner owner, long[] ranges, @Nullable DeliveryOwner previous);
 
     /// Ends the subscription; what it has in hand stays there.
     ///
-    /// @param gone runs, on any thread, when a queue that goes with its last consumer is gone
-    /// @return whether there is nothing to wait for: then `gone` does not run
+    /// @param onDeleted runs, on any thread, when a queue that goes with its last consumer is gone
+    /// @return whether there is nothing to wait for: then `onDeleted` does not run
     abstract boolean removeConsumer(QueueConsumerState consumer, Runnable onDeleted);
 
     /// The consumer's window has room again.
@@ -126,10 +128,11 @@ abstract class AbstractLeaderQueue {
 
     /// The session is gone: its consumers end and what it has in hand comes back.
     ///
-    /// @param left told of what takes longer: the deletion of a queue that loses its last consumer
+    /// @param countdown told of what takes longer: the deletion of a queue that loses its last
+    ///     consumer
     abstract void closeSession(SessionOutbox outbox, CompletionCountdown countdown);
 
-    /// The queue is gone, or nobody leads it. Ends with [#forgetSessions].
+    /// The queue is gone, or nobody leads it. Ends with [#detachAllSessions].
     abstract void shutDown(TopologyOutcome.Rejected rejection);
 
     /// The session hears of the queue's end, and the queue of the session's.

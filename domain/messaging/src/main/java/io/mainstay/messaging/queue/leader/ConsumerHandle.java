@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// The event loop's end of a subscription; the apply thread's is [Consuming].
+/// The event loop's end of a subscription; the apply thread's is [QueueConsumerState].
 final class ConsumerHandle implements QueueConsumer {
 
     private final QueueDispatcher dispatcher;
@@ -34,7 +34,7 @@ final class ConsumerHandle implements QueueConsumer {
     /// Whether it reads a stream from this node's copy, whoever leads.
     private final boolean readsReplica;
 
-    /// See [LocalSession#place]. Event loop only.
+    /// See [LocalQueueSession#resumePoint]. Event loop only.
     private long resumePoint;
 
     ConsumerHandle(

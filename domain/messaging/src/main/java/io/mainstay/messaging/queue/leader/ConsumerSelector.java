@@ -6,9 +6,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 
-/// The consumers of a queue in the order in which they are served: higher priority first, among equals the one that was served longest ago.
+/// The consumers of a queue in the order in which they are served: higher priority first, among
+/// equals the one that was served longest ago.
 ///
-/// One that has no room is not asked again before [#roomAgain]: however many wait for room, a delivery looks at few of them.
+/// One that has no room is not asked again before [#unpark]: however many wait for room, a delivery
+/// looks at few of them.
 final class ConsumerSelector {
 
     private static final Comparator<QueueConsumerState> BY_PRIORITY =

@@ -48,7 +48,7 @@ final class DeadLetterPublisher {
     private int inFlight;
     private boolean loading;
 
-    /// @param refused the message, if the queue did not take it: then it has no sequence
+    /// @param rejected the message, if the queue did not take it: then it has no sequence
     private record PendingDeadLetter(long sequence, DeadLetterReason reason, @Nullable RejectedMessage rejected) {}
 
     DeadLetterPublisher(QueueDispatcher dispatcher, LeaderQueue queue) {

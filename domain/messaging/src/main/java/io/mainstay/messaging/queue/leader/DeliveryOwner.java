@@ -26,14 +26,14 @@ abstract class DeliveryOwner {
     /// Its client has that delivery in hand, and somebody else settled or got the message: it takes room until the client lets go of it.
     void onDeliveryLost(long sequence) {}
 
-    /// The client lets go of what [another one has done][#doneByAnother].
+    /// The client lets go of what [another one has done][#onDeliveryLost].
     ///
     /// @return whether there is more room
     boolean releaseLost(long sequence) {
         return false;
     }
 
-    /// What [others have done][#doneByAnother] between these.
+    /// What [others have done][#onDeliveryLost] between these.
     long[] lostBetween(long first, long last) {
         return NONE;
     }

@@ -23,7 +23,7 @@ final class DeliveryOwnership {
     /// The holder says that it has these messages.
     ///
     /// @param ranges pairs of first and last
-    /// @param was who held them in its former session
+    /// @param previousOwner who held them in its former session
     void restore(DeliveryOwner owner, long[] ranges, @Nullable DeliveryOwner previousOwner) {
         for (int i = 0; i < ranges.length; i += 2) {
             for (long sequence = ranges[i]; sequence <= ranges[i + 1]; sequence++) {

@@ -27,7 +27,7 @@ public interface DispatcherContext {
     /// Queues whose publishers are held back.
     ThrottledQueues throttledQueues();
 
-    /// [Dispatcher#tick] is called again within milliseconds. Cheap, any thread.
+    /// [QueueDispatcher#tick] is called again within milliseconds. Cheap, any thread.
     default void requestTick() {}
 
     /// How long a consumer may keep a delivery unsettled, for queues that do not say so themselves; 0: for ever.
@@ -53,7 +53,7 @@ public interface DispatcherContext {
             PublishListener listener,
             QueueDispatcher dispatcher);
 
-    /// As [Ingress#awaitTaken].
+    /// As [QueueIngress#awaitPendingPublishes].
     boolean awaitPendingPublishes(int group, Runnable callback);
 
     /// A way to queues of any groups whose answers come on the apply thread, in turns of `dispatcher`. It needs no end.
@@ -65,10 +65,11 @@ public interface DispatcherContext {
     /// Runs work that reads from the disk.
     void executeRead(Runnable work);
 
-    /// Asks other nodes what clients have in hand that an earlier leader of the group gave them: [LocalSession#goOn] and [LocalSession#keep] tell it.
+    /// Asks other nodes what clients have in hand that an earlier leader of the group gave them:
+    /// [LocalQueueSession#resume] and [LocalQueueSession#restoreUnacked] tell it.
     ///
-    /// @param then runs, on any thread, when all have told or are gone
-    /// @return false if there are none: then `then` does not run
+    /// @param callback runs, on any thread, when all have told or are gone
+    /// @return false if there are none: then `callback` does not run
     default boolean awaitUnackedRecovery(int group, Runnable callback) {
         return false;
     }

@@ -5,7 +5,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 
-/// What a [Dispatcher] is asked to do in its turns, in order. Requests wait until this node leads the raft group; what waits for that too long is refused.
+/// What a [QueueDispatcher] is asked to do in its turns, in order. Requests wait until this node
+/// leads the raft group; what waits for that too long is refused.
 final class DispatcherInbox {
 
     /// What clients ask of queues that nobody leads waits so long: a group that can be rebuilt is back in a second or two.
@@ -74,7 +75,7 @@ final class DispatcherInbox {
 
     /// Runs once this node leads the group. Any thread.
     ///
-    /// @param refuse runs in the place of `work`, on any thread
+    /// @param reject runs in the place of `work`, on any thread
     void add(Runnable work, Runnable reject, Kind kind) {
         tasks.add(new Request(work, reject, kind));
     }
@@ -82,7 +83,7 @@ final class DispatcherInbox {
     /// Refuses what nobody will do. The ticker's thread.
     ///
     /// @param nowMs monotonic
-    /// @param hopeless whether this node will not lead the group soon
+    /// @param noLeadershipExpected whether this node will not lead the group soon
     void rejectOverdue(long nowMs, BooleanSupplier noLeadershipExpected) {
         if (leader) {
             notLeaderSinceMs = NEVER;
@@ -106,7 +107,7 @@ final class DispatcherInbox {
 
     /// Does what can be done. Apply thread.
     ///
-    /// @param claimed what clients have in hand is not known yet: only what tells it is done
+    /// @param recovering what clients have in hand is not known yet: only what tells it is done
     void run(boolean recovering) {
         if (leader && !recovering) {
             for (Runnable work = tasks.poll(); work != null; work = tasks.poll()) {

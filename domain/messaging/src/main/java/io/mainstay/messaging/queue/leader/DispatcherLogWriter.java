@@ -10,8 +10,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// What the turns of a [Dispatcher] have to write to the log: what was settled, and other commands of its queues. One list of commands is under way at a
-/// time, so that what comes meanwhile goes together. Apply thread only.
+/// What the turns of a [QueueDispatcher] have to write to the log: what was settled, and other
+/// commands of its queues. One list of commands is under way at a time, so that what comes
+/// meanwhile goes together. Apply thread only.
 final class DispatcherLogWriter {
 
     /// Acknowledgements wait so long for others. Nobody is told that they are in the log: after a crash their messages come again, marked as redelivered.

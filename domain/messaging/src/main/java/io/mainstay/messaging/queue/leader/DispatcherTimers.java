@@ -3,7 +3,8 @@ package io.mainstay.messaging.queue.leader;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/// What a [Dispatcher] does at a time, in the turn after it. Apply thread only, but for [#isDue].
+/// What a [QueueDispatcher] does at a time, in the turn after it. Apply thread only, but for
+/// [#isDue].
 final class DispatcherTimers {
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -13,7 +14,7 @@ final class DispatcherTimers {
 
     private volatile long nextMs = NEVER;
 
-    /// @param lasts whether it is due whoever leads then
+    /// @param survivesLeaderChange whether it is due whoever leads then
     private record Timer(long atMs, boolean survivesLeaderChange, Runnable work) {}
 
     /// Whether there is to be a turn. Any thread.
@@ -21,7 +22,7 @@ final class DispatcherTimers {
         return nextMs <= nowMs;
     }
 
-    /// @param lasts see [#forgetThoseOfLeader]
+    /// @param survivesLeaderChange see [#cancelLeaderTimers]
     void schedule(long atMs, boolean survivesLeaderChange, Runnable work) {
         timers.add(new Timer(atMs, survivesLeaderChange, work));
         requestIterationAt(atMs);

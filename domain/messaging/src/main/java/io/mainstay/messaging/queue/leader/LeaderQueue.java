@@ -134,7 +134,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         }
     }
 
-    /// Lets the oldest messages go that are too many, [#GONE_PER_TURN] at most.
+    /// Lets the oldest messages go that are too many, [#MAX_DROPS_PER_ITERATION] at most.
     ///
     /// @return whether there are more of them: the next turn goes on
     private boolean dropOverflow(ReadyMessages messages) {

@@ -24,7 +24,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
-/// [LeaderSession] for a raft group of this node: what is asked runs in turns of the group's [Dispatcher].
+/// [LeaderSession] for a raft group of this node: what is asked runs in turns of the group's
+/// [QueueDispatcher].
 public final class LocalQueueSession implements LeaderSession {
 
     private final QueueIngress ingress;
@@ -73,7 +74,7 @@ public final class LocalQueueSession implements LeaderSession {
     /// These were taken one by one, at whichever leader, and are not settled.
     ///
     /// @param ranges first and last sequence of each
-    /// @param before an earlier session of this node that may have them in hand, or `null`
+    /// @param previous an earlier session of this node that may have them in hand, or `null`
     public void restoreUnacked(QueueView queue, long[] ranges, @Nullable LocalQueueSession previous) {
         BasicGetOwner previousOwner = previous == null ? null : previous.getOwner;
         dispatcher.requestResume(
@@ -201,7 +202,8 @@ public final class LocalQueueSession implements LeaderSession {
                 .start();
     }
 
-    /// Runs `work` on the dispatcher, or `refused` on the event loop if there is no such queue any more, or nobody leads it.
+    /// Runs `work` on the dispatcher, or `rejection` on the event loop if there is no such queue
+    /// any more, or nobody leads it.
     private void request(QueueView queue, Consumer<AbstractLeaderQueue> work, Consumer<Rejected> rejection) {
         dispatcher.request(
                 () -> {

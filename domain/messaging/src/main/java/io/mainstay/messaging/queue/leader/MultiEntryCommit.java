@@ -53,7 +53,7 @@ final class MultiEntryCommit {
 
     /// @param numbered in front of the last command, or `null`
     /// @param done told, on the apply thread, what became of it
-    /// @param unknown told in its place, on any thread, if nobody leads the group any more
+    /// @param onUnknown told in its place, on any thread, if nobody leads the group any more
     MultiEntryCommit(
             QueueDispatcher dispatcher,
             QueueIngress ingress,

@@ -62,7 +62,7 @@ final class PendingGets {
 
     /// The queue has nothing: tells those who waited for what was published before them.
     ///
-    /// @param told runs for each of them
+    /// @param onEmptyResponse runs for each of them
     void onQueueEmpty(Runnable onEmptyResponse) {
         waiting.removeIf(
                 get -> {

@@ -16,9 +16,9 @@ final class QueueAutoDeleter {
         this.queue = queue;
     }
 
-    /// @param due whether it is still to go when it is tried again
-    /// @param tried runs, on any thread, after the first time
-    /// @return false if it is under way already: then `tried` does not run
+    /// @param stillDue whether it is still to go when it is tried again
+    /// @param onAttempted runs, on any thread, after the first time
+    /// @return false if it is under way already: then `onAttempted` does not run
     boolean start(BooleanSupplier stillDue, Runnable onAttempted) {
         if (pending) {
             return false;

@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// The step of a transaction in one raft group, with its messages and acknowledgements. What is returned or rejected follows once that is applied. A step that does
-/// not fit an entry of the log goes in parts ([LargeCommit]).
+/// The step of a transaction in one raft group, with its messages and acknowledgements. What is
+/// returned or rejected follows once that is applied. A step that does not fit an entry of the log
+/// goes in parts ([MultiEntryCommit]).
 final class QueueCommitStep {
 
     private final QueueDispatcher dispatcher;

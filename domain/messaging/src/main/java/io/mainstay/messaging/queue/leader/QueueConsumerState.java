@@ -17,12 +17,12 @@ final class QueueConsumerState extends DeliveryOwner {
     /// Of a reader of a stream, for people who look; otherwise -1.
     volatile long nextOffset = -1;
 
-    /// Of [Consumers]: when it came, and when it was served last.
+    /// Of [ConsumerSelector]: when it came, and when it was served last.
     long arrival;
 
     long lastServed;
 
-    /// Of [Consumers]: it had no room when it was asked last.
+    /// Of [ConsumerSelector]: it had no room when it was asked last.
     boolean parked;
 
     /// A delivery waits until this consumer settles something.
@@ -36,7 +36,7 @@ final class QueueConsumerState extends DeliveryOwner {
     /// Deliveries that came behind higher ones and that the consumer had not heard of when it settled last: by sequence, the how many-th that was.
     private final Long2LongHashMap outOfOrder = new Long2LongHashMap(-1);
 
-    /// See [#doneByAnother].
+    /// See [#onDeliveryLost].
     private final LongHashSet lostDeliveries = new LongHashSet();
 
     QueueConsumerState(ConsumerHandle handle, ConsumerSpec spec, DeliveryListener listener, SessionOutbox outbox) {
@@ -134,12 +134,12 @@ final class QueueConsumerState extends DeliveryOwner {
                         .toArray();
     }
 
-    /// @param place see [LocalSession#place]
+    /// @param resumePoint see [LocalQueueSession#resumePoint]
     void notifySubscribed(long resumePoint) {
         outbox.add(() -> handle.onSubscribed(resumePoint));
     }
 
-    /// @param away the queue may be led again, here or elsewhere
+    /// @param unavailable the queue may be led again, here or elsewhere
     void notifyCancelled(String reason, boolean unavailable) {
         outbox.add(unavailable ? () -> listener.onQueueUnavailable(handle, reason) : () -> listener.onCancelled(handle, reason));
     }

@@ -26,7 +26,7 @@ final class QueueCounters {
         getEmpty += gets;
     }
 
-    /// @param now whether messages wait for consumers to have room
+    /// @param blocked whether messages wait for consumers to have room
     /// @param nowMs monotonic
     void recordBlocked(boolean blocked, long nowMs) {
         if (blocked && blockedSinceMs < 0) {

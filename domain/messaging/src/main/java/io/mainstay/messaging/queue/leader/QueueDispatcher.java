@@ -68,7 +68,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
     private final DispatcherTimers timers = new DispatcherTimers();
     private final DispatcherLogWriter logWriter = new DispatcherLogWriter(this);
 
-    /// See [#turnAfter]. Written by the apply thread.
+    /// See [#requestIterationAfter]. Written by the apply thread.
     private volatile long iterationAfterMs = Long.MAX_VALUE;
 
     /// Counts the times when this node began to lead.
@@ -138,14 +138,14 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
 
     /// Waits for messages that were published before and that the log does not have yet.
     ///
-    /// @param then runs in a turn once they are in their queues, or refused
-    /// @return false if there are none: then `then` does not run
+    /// @param callback runs in a turn once they are in their queues, or refused
+    /// @return false if there are none: then `callback` does not run
     boolean awaitPendingPublishes(Runnable callback) {
         return context.awaitPendingPublishes(group.id(), () -> submit(callback));
     }
 
-    /// The queue deletes itself. `done` runs on the apply thread, also if it could not; if nobody leads the group any more, `away` runs in its place, on any
-    /// thread.
+    /// The queue deletes itself. `done` runs on the apply thread, also if it could not; if nobody
+    /// leads the group any more, `onUnavailable` runs in its place, on any thread.
     void deleteQueue(QueueView view, Runnable done, Runnable onUnavailable) {
         context.deleteQueue(view, () -> requestTeardown(done, onUnavailable));
     }
@@ -247,7 +247,8 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         timers.schedule(atMs, false, work);
     }
 
-    /// There is to be a turn within [#RESTING_MS] after that time: nobody is woken for it in particular.
+    /// There is to be a turn within [#IDLE_TICK_MS] after that time: nobody is woken for it in
+    /// particular.
     void requestIterationAfter(long atMs) {
         iterationAfterMs = Math.min(iterationAfterMs, atMs);
     }
@@ -289,9 +290,11 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         context.requestTick();
     }
 
-    /// Runs `work` as [#submit] does, once this node leads the group; what waits for that too long is refused. Any thread.
+    /// Runs `work` as [#submit] does, once this node leads the group; what waits for that too long
+    /// is refused. Any thread.
     ///
-    /// @param refuse runs in the place of `work`, on any thread; must not touch what is the apply thread's
+    /// @param reject runs in the place of `work`, on any thread; must not touch what is the apply
+    ///     thread's
     void request(Runnable work, Runnable reject) {
         request(work, reject, DispatcherInbox.Kind.ORDINARY);
     }
@@ -336,10 +339,11 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
                 });
     }
 
-    /// Asks for a turn if a timer is due, or if something was asked while the group was out of service, and refuses what has waited too long for it. The
-    /// ticker's thread.
+    /// Asks for a turn if a timer is due, or if something was asked while the group was out of
+    /// service, and refuses what has waited too long for it. The ticker's thread.
     ///
-    /// @return whether the next call is to come within milliseconds; otherwise [#RESTING_MS] are soon enough, unless it [hurries][DispatcherPort#hurry]
+    /// @return whether the next call is to come within milliseconds; otherwise [#IDLE_TICK_MS] are
+    ///     soon enough, unless it [hurries][DispatcherContext#requestTick]
     public boolean tick() {
         long now = nowMs();
         boolean hasRequests = !inbox.isEmpty();
@@ -441,7 +445,8 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         }
     }
 
-    /// Opens those that are new, before anybody sees them in the topology. [#topologyChanged] follows. Apply thread.
+    /// Opens those that are new, before anybody sees them in the topology. [#onTopologyChanged]
+    /// follows. Apply thread.
     public void onQueuesDeclared(Collection<QueueView> changed) {
         if (isLeader()) {
             changed.stream().filter(view -> !queues.containsKey(view.id())).forEach(this::add);

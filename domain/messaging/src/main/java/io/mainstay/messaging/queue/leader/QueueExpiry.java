@@ -27,7 +27,8 @@ final class QueueExpiry {
         return atMs != Long.MAX_VALUE && atMs <= dispatcher.nowMs();
     }
 
-    /// Lets the first messages of each lane go that are too old, [LeaderQueue#GONE_PER_TURN] at most, and asks to be called when the next one is.
+    /// Lets the first messages of each lane go that are too old,
+    /// [LeaderQueue#MAX_DROPS_PER_ITERATION] at most, and asks to be called when the next one is.
     ///
     /// @return whether there are more of them
     boolean expireHeads(ReadyMessages messages) {

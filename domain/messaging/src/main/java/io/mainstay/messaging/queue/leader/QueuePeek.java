@@ -28,7 +28,7 @@ final class QueuePeek {
 
     private record ReadRequest(PeekedEntry message, long[] chunks) {}
 
-    /// @param done told on the event loop of `outlet`
+    /// @param done told on the event loop of `outbox`
     QueuePeek(QueueDispatcher dispatcher, AbstractLeaderQueue queue, SessionOutbox outbox, Consumer<List<Delivery>> done) {
         this.dispatcher = dispatcher;
         this.queue = queue;

@@ -50,9 +50,10 @@ final class QueueReadAhead {
         this.queue = queue;
     }
 
-    /// The bytes, or `null`: then the queue is called again when they are here, or when somebody has room who has none now.
+    /// The bytes, or `null`: then the queue is called again when they are here, or when somebody
+    /// has room who has none now.
     ///
-    /// @param room whether somebody would take them: for nobody nothing is read
+    /// @param hasCapacity whether somebody would take them: for nobody nothing is read
     @Nullable ByteBuffer getOrFetch(long sequence, QueueEntry entry, BooleanSupplier hasCapacity) {
         ByteBuffer buffered = fetched.get(sequence);
         if (buffered != null) {

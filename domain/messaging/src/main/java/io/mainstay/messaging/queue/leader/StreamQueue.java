@@ -143,7 +143,7 @@ class StreamQueue extends AbstractLeaderQueue {
                 READ_AHEAD_BYTES / Math.max(1, readers.size()), MIN_READ_AHEAD_BYTES, MAX_READ_AHEAD_BYTES);
     }
 
-    /// Runs work on a reader thread when it is its turn; it ends with [#readDone].
+    /// Runs work on a reader thread when it is its turn; it ends with [#onReadCompleted].
     void scheduleRead(Runnable work) {
         if (activeReads < MAX_CONCURRENT_READS) {
             activeReads++;

@@ -35,7 +35,7 @@ final class StreamReadAhead {
     private final StreamQueue queue;
     private final StreamReader reader;
 
-    /// In order; the first one has the offset `from`.
+    /// In order; the first one has the offset `firstOffset`.
     private final ArrayDeque<StoredMessage> fetched = new ArrayDeque<>();
 
     private long firstOffset;

@@ -60,7 +60,8 @@ final class StreamReplicaManager {
         /// Runs in a turn if there is no leader that could tell what is new; `null`: asks again.
         final @Nullable Runnable onNoLeader;
 
-        /// Runs in place of `recent` if that takes too long; in a turn, unless the raft group was given up.
+        /// Runs in place of `onCaughtUp` if that takes too long; in a turn, unless the raft group
+        /// was given up.
         final Runnable onTimeout;
 
         final long deadlineMs;
@@ -84,8 +85,9 @@ final class StreamReplicaManager {
 
     /// Has a reader begin when it may. Any thread.
     ///
-    /// @param begin runs in a turn
-    /// @param elsewhere runs in its place, on any thread, if this copy is none to read from at the moment
+    /// @param start runs in a turn
+    /// @param redirect runs in its place, on any thread, if this copy is none to read from at the
+    ///     moment
     void startConsumer(StreamOffset from, Runnable start, Runnable redirect) {
         if (lagging || group.isPermanentlyFenced()) {
             redirect.run();
@@ -192,7 +194,7 @@ final class StreamReplicaManager {
 
     // --- a copy that is behind -------------------------------------------------------------------
 
-    /// See [Moment].
+    /// See [CatchUpWait].
     private void awaitCaughtUp(Runnable onCaughtUp, @Nullable Runnable onNoLeader, Runnable onTimeout) {
         CatchUpWait catchUp = new CatchUpWait(onCaughtUp, onNoLeader, onTimeout, dispatcher.monotonicMs() + CATCH_UP_TIMEOUT_MS);
         waits.add(catchUp);

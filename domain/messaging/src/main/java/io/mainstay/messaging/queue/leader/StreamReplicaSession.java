@@ -20,8 +20,10 @@ public final class StreamReplicaSession {
         this.outbox = new SessionOutbox(executor);
     }
 
-    /// As [LeaderSession#consume]. The listener is [refused][DeliveryListener#refused] as for a queue that is not accessible, or hears that it is [away][DeliveryListener#away],
-    /// if this copy is none to read from: then the leader is to be asked.
+    /// As [LeaderSession#consume]. The listener is [refused][DeliveryListener#onRejected] as for a
+    /// queue that is not accessible, or hears that it is
+    /// [away][DeliveryListener#onQueueUnavailable], if this copy is none to read from: then the
+    /// leader is to be asked.
     public QueueConsumer read(QueueView stream, ConsumerSpec spec, DeliveryListener listener) {
         ConsumerHandle handle = ConsumerHandle.forStreamReplica(dispatcher, stream, spec, listener, outbox);
         handle.start();

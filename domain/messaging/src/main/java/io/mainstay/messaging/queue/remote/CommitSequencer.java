@@ -30,12 +30,14 @@ final class CommitSequencer {
     /// To whoever leads the group.
     interface Transport {
 
-        /// @param answered told on the session's event loop; [CommitResult#AWAY] has the step sent again
+        /// @param onResult told on the session's event loop; [CommitResult#NOT_LEADER] has the step
+        ///     sent again
         void send(Step step, Numbered numbered, Consumer<CommitResult> onResult);
     }
 
-    /// @param names for senders: see [Numbered]
-    /// @param settled hears of each delivery that is not in hand any more, on the session's event loop
+    /// @param idGenerator for senders: see [Numbered]
+    /// @param onSettled hears of each delivery that is not in hand any more, on the session's event
+    ///     loop
     CommitSequencer(Transport transport, LongSupplier idGenerator, Consumer<PendingSettlement> onSettled) {
         this.transport = transport;
         this.idGenerator = idGenerator;

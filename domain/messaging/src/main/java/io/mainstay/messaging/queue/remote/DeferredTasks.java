@@ -22,7 +22,7 @@ final class DeferredTasks {
     }
 
     /// @param work returns whether there is nothing more to do
-    /// @param late runs when that has been false for too long
+    /// @param onTimeout runs when that has been false for too long
     void runOrDefer(BooleanSupplier work, Runnable onTimeout) {
         if (!work.getAsBoolean()) {
             attempts.add(new Attempt(work, onTimeout, nowMs.getAsLong()));

@@ -18,7 +18,8 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
     /// Whose consumer it is.
     interface Owner {
 
-        /// What it asks is not served here any more, or not at the moment: it [goes on][#moveTo] elsewhere.
+        /// What it asks is not served here any more, or not at the moment: it [goes
+        /// on][#failOverTo] elsewhere.
         ///
         /// @return false if there is no other node
         boolean tryFailOver(FailoverConsumer consumer);
@@ -40,10 +41,11 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
     private boolean subscribed;
     private boolean cancelled;
 
-    /// See [LocalSession#place]; of a reader of a stream the offset behind the last that came.
+    /// See [LocalQueueSession#resumePoint]; of a reader of a stream the offset behind the last that
+    /// came.
     private long resumePoint;
 
-    /// @param here subscribes the listener that it is given at this node
+    /// @param subscribeLocally subscribes the listener that it is given at this node
     FailoverConsumer(
             Owner owner,
             Function<DeliveryListener, QueueConsumer> subscribeLocally,

@@ -32,10 +32,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// [LeaderSession] of a connection that was opened while only this node could lead the raft group. It asks this node directly, as long as the group stays here. Others may get
-/// replicas meanwhile; with the first change of the leader after that the session becomes a [FarSession], and its client hears nothing of it.
+/// [LeaderSession] of a connection that was opened while only this node could lead the raft group.
+/// It asks this node directly, as long as the group stays here. Others may get replicas meanwhile;
+/// with the first change of the leader after that the session becomes a [RemoteQueueSession], and
+/// its client hears nothing of it.
 ///
-/// Event loop only, but for [#follow].
+/// Event loop only, but for [#onLeaderElected].
 final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
 
     /// Sessions are dealt with in the order in which they were made.

@@ -17,13 +17,15 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
-/// What one session, or one log, asks of the node that leads a raft group, and its answers. Any thread may ask; answers come on its executor.
+/// What one session, or one log, asks of the node that leads a raft group, and its answers. Any
+/// thread may ask; answers come on its executor.
 ///
-/// It outlives the leader: as soon as there is one again it opens there, its [Hearer] says what that one must know, and calls that were not answered are made again. A call
-/// ends without an answer only if nobody has led the group for too long.
+/// It outlives the leader: as soon as there is one again it opens there, its [Listener] says what
+/// that one must know, and calls that were not answered are made again. A call ends without an
+/// answer only if nobody has led the group for too long.
 final class LeaderChannel {
 
-    /// Of [FarSessions]: never a line.
+    /// Of [RemoteSessionManager]: never a line.
     static final long NOT_OPEN = 0;
 
     /// Of sessions that came to nothing the latest few are not named.
@@ -63,7 +65,8 @@ final class LeaderChannel {
     /// Who hears what is told without being asked. On the executor.
     interface Listener {
 
-        /// The line is open at a leader who knows nothing of this session: [#ask] what is to be known there. Holds the line.
+        /// The line is open at a leader who knows nothing of this session: [#request] what is to be
+        /// known there. Holds the line.
         void onOpened();
 
         void onResponse(SessionResponse response);
@@ -89,7 +92,7 @@ final class LeaderChannel {
         return node;
     }
 
-    /// Asks at once if the line is open. If not, [Hearer#opened] is to say it when it opens.
+    /// Asks at once if the line is open. If not, [Listener#onOpened] is to say it when it opens.
     synchronized void send(SessionRequest request) {
         if (id == NOT_OPEN) {
             scheduleOpen();
@@ -100,8 +103,8 @@ final class LeaderChannel {
 
     /// Asks what has an answer.
     ///
-    /// @param ask given the number of the call
-    /// @param lost runs in place of `answered` if no answer comes
+    /// @param request given the number of the call
+    /// @param onNoResponse runs in place of `onResponse` if no answer comes
     void call(LongFunction<SessionRequest> request, Consumer<SessionResponse.CallResponse> onResponse, Runnable onNoResponse) {
         call(request, onResponse, onNoResponse, true);
     }

@@ -52,7 +52,7 @@ public record QueueStatsPage(SortedMap<Long, QueueStats> byQueue, boolean more) 
                 });
     }
 
-    /// The answer to one who knows all up to `behind`.
+    /// The answer to one who knows all up to `afterId`.
     public static QueueStatsPage of(SortedMap<Long, QueueStats> all, long afterId) {
         SortedMap<Long, QueueStats> page = new TreeMap<>();
         for (var entry : all.tailMap(afterId + 1).entrySet()) {

@@ -18,8 +18,9 @@ import java.util.List;
 
 /// A consumer of a queue that another node leads. Event loop only.
 ///
-/// Its window is this node's: what the leader sends and the window does not take yet waits here, a [FarWindow] full at most. It knows what came and is not settled: a range
-/// which its listener settles means nothing else, and the next leader leaves that here.
+/// Its window is this node's: what the leader sends and the window does not take yet waits here, a
+/// [RemoteDeliveryWindow] full at most. It knows what came and is not settled: a range which its
+/// listener settles means nothing else, and the next leader leaves that here.
 final class RemoteConsumer implements QueueConsumer {
 
     private final LeaderChannel channel;
@@ -41,14 +42,15 @@ final class RemoteConsumer implements QueueConsumer {
     private boolean needsFlush;
     private boolean subscribed;
 
-    /// See [Tell.Subscribed]; of a reader of a stream the offset behind the last that came.
+    /// See [SessionResponse.Subscribed]; of a reader of a stream the offset behind the last that
+    /// came.
     private long resumePoint;
 
     private boolean cancelled;
     private volatile long nextOffset = -1;
 
-    /// @param forgotten runs when it is cancelled and has nothing in hand
-    /// @param earlier `null`: it is new
+    /// @param onReleased runs when it is cancelled and has nothing in hand
+    /// @param prior `null`: it is new
     RemoteConsumer(
             LeaderChannel channel,
             Runnable onReleased,
@@ -71,7 +73,7 @@ final class RemoteConsumer implements QueueConsumer {
 
     /// What a consumer has that was subscribed at this node itself.
     ///
-    /// @param place see [Tell.Subscribed]
+    /// @param resumePoint see [SessionResponse.Subscribed]
     record PriorState(ClientUnacked unacked, long resumePoint, boolean cancelled) {}
 
     long number() {

@@ -107,7 +107,7 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
 
     /// As [#consume], at the leader in any case.
     ///
-    /// @param earlier of one that was subscribed before at this node itself
+    /// @param prior of one that was subscribed before at this node itself
     QueueConsumer consumeOnLeader(
             QueueView queue,
             ConsumerSpec spec,

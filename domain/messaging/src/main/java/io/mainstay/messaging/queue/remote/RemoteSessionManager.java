@@ -70,10 +70,10 @@ public final class RemoteSessionManager {
     /// Asks for the next [#tick] within milliseconds.
     private volatile Runnable tickTrigger = () -> {};
 
-    /// @param cluster asked for leaders where nobody has [said][#leads] that it leads
+    /// @param cluster asked for leaders where nobody has [said][#onLeaderElected] that it leads
     /// @param random where numbers of this process begin
     /// @param nowMs monotonic
-    /// @param patienceMs how long clients wait for a leader before they are refused
+    /// @param leaderTimeoutMs how long clients wait for a leader before they are refused
     public RemoteSessionManager(
             SessionLink link,
             QueueClusterView cluster,
@@ -87,7 +87,8 @@ public final class RemoteSessionManager {
         this.leaderTimeoutMs = leaderTimeoutMs;
     }
 
-    /// Has that run when there is something to do with the next [#tick], or with that of the [ServedSessions]. Any thread runs it.
+    /// Has that run when there is something to do with the next [#tick], or with that of the
+    /// [ServedSessionManager]. Any thread runs it.
     public void setTickTrigger(Runnable trigger) {
         tickTrigger = trigger;
     }
@@ -103,8 +104,8 @@ public final class RemoteSessionManager {
 
     /// For a raft group that only this node can lead, until others can.
     ///
-    /// @param here the connection's session at this node
-    /// @param alone whether this node is the only one of its cluster
+    /// @param local the connection's session at this node
+    /// @param isSingleNode whether this node is the only one of its cluster
     public LeaderSession session(
             int group, LocalQueueSession local, Executor executor, BooleanSupplier isSingleNode) {
         return new FailoverSession(this, group, local, executor, isSingleNode);
@@ -145,7 +146,7 @@ public final class RemoteSessionManager {
         return newest != null && cluster.isReachable(newest.node()) ? newest : null;
     }
 
-    /// See [KnownCluster#copy].
+    /// See [QueueClusterView#localReplica].
     @Nullable QueueDispatcher localReplica(int group) {
         return cluster.localReplica(group);
     }
@@ -221,7 +222,7 @@ public final class RemoteSessionManager {
         return !awaitingLeader.isEmpty() || !retries.isEmpty() || !disconnectedNodes.isEmpty();
     }
 
-    /// Called every some milliseconds while [somebody waits][#isWaiting].
+    /// Called every some milliseconds while [somebody waits][#hasPendingWork].
     public void tick() {
         disconnectChannels();
         for (int remaining = retries.size(); remaining > 0; remaining--) {

@@ -51,7 +51,7 @@ public final class RpcSessionLink implements SessionLink {
 
     /// @param self this node, which is reached without a call
     /// @param kind of calls that are these sessions' alone
-    /// @param names gives each talk one that no other has, in whatever process
+    /// @param idGenerator gives each talk one that no other has, in whatever process
     /// @param nowMs monotonic
     public RpcSessionLink(
             int self, PeerCalls calls, CallKind kind, LongSupplier idGenerator, LongSupplier nowMs) {
@@ -80,7 +80,7 @@ public final class RpcSessionLink implements SessionLink {
         calls.serve(kind, this::onCall);
     }
 
-    /// The calls of one direction are numbered by [Outgoing], those of the other counted here.
+    /// The calls of one direction are numbered by [FrameBatcher], those of the other counted here.
     private final class Conversation {
         private final int node;
         private final long conversationId;

@@ -61,10 +61,10 @@ final class ServedSession {
     /// What is told with this turn.
     private SessionFieldWriter out = new SessionFieldWriter(INITIAL_BUFFER_BYTES);
 
-    /// @param before a session of the same node that this one follows, or `null`
-    /// @param postponed on the same executor
-    /// @param tells gets what is for the other node
-    /// @param closed runs when the other node ends the session
+    /// @param previous a session of the same node that this one follows, or `null`
+    /// @param deferredTasks on the same executor
+    /// @param responseSink gets what is for the other node
+    /// @param onClosed runs when the other node ends the session
     ServedSession(
             ServedSessionManager.Backend backend,
             int group,

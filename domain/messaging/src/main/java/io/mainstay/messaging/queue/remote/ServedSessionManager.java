@@ -70,8 +70,9 @@ public final class ServedSessionManager {
 
     /// @param executor runs one task after the other; none blocks
     /// @param nowMs monotonic
-    /// @param own sessions of this node's clients, which follow when another one says that it leads
-    /// @param claims of the raft groups that this node leads
+    /// @param remoteSessions sessions of this node's clients, which follow when another one says
+    ///     that it leads
+    /// @param unackedRecovery of the raft groups that this node leads
     public ServedSessionManager(
             SessionLink link,
             Backend backend,

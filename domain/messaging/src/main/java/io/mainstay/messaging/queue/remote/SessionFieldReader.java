@@ -13,7 +13,7 @@ import io.mainstay.messaging.message.StoredMessage;
 
 import java.nio.ByteBuffer;
 
-/// Reads what [SessionWriter] wrote. Messages share the buffer's bytes.
+/// Reads what [SessionFieldWriter] wrote. Messages share the buffer's bytes.
 final class SessionFieldReader extends FieldReader {
 
     static final int FIRST = 0;

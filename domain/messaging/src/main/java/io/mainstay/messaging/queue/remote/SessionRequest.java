@@ -10,29 +10,31 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// What a session asks of the node that leads its raft group. Consumers and calls have numbers of the session's own; the answer to a call is a [Tell] with its number.
+/// What a session asks of the node that leads its raft group. Consumers and calls have numbers of
+/// the session's own; the answer to a call is a [SessionResponse] with its number.
 sealed interface SessionRequest {
 
     /// First of all.
     ///
-    /// @param before the sessions in whose place this one comes, the latest last: all of them, one or none may be known there. What that has in hand stays as it is until
+    /// @param previousSessions the sessions in whose place this one comes, the latest last: all of
+    ///     them, one or none may be known there. What that has in hand stays as it is until
     ///     [Ready]
     record Open(int group, long[] previousSessions) implements SessionRequest {}
 
     /// Everything was said that a leader must know of the time before it, or before this session.
     record Ready() implements SessionRequest {}
 
-    /// @param spec its window stays where it is: deliveries are bounded by [Passed]
-    /// @param earlier `null`: it has not been subscribed before
+    /// @param spec its window stays where it is: deliveries are bounded by [Credit]
+    /// @param resume `null`: it has not been subscribed before
     record Consume(long consumer, long queue, ConsumerSpec spec, @Nullable Resume resume)
             implements SessionRequest {}
 
     /// What a consumer brings that was subscribed before, at whichever leader.
     ///
-    /// @param place as [Tell.Subscribed] told it
-    /// @param over it is cancelled and has something in hand
+    /// @param resumePoint as [SessionResponse.Subscribed] told it
+    /// @param cancelled it is cancelled and has something in hand
     /// @param waitingBytes of deliveries that came and did not go on to the client
-    /// @param inHand ranges: first and last sequence of each
+    /// @param unacked ranges: first and last sequence of each
     /// @param acknowledged what it acknowledged lately: likewise
     record Resume(
             long resumePoint, boolean cancelled, long waitingBytes, long[] unacked, long[] acknowledged) {}

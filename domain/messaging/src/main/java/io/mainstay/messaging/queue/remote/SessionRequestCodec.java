@@ -9,7 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The bytes of an [Ask]: a number for the kind, then the fields in the order of the record.
+/// The bytes of an [SessionRequest]: a number for the kind, then the fields in the order of the
+/// record.
 final class SessionRequestCodec {
 
     private static final int OPEN = 1;

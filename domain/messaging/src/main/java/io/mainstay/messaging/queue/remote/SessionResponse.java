@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// What a session hears from the node that leads its raft group: see [Ask].
+/// What a session hears from the node that leads its raft group: see [SessionRequest].
 sealed interface SessionResponse {
 
-    /// @param place of a reader of a stream the offset that it begins with, of other consumers when they came: a later leader is told it
+    /// @param resumePoint of a reader of a stream the offset that it begins with, of other
+    ///     consumers when they came: a later leader is told it
     record Subscribed(long consumer, long resumePoint) implements SessionResponse {}
 
     record NotSubscribed(long consumer, Reason reason, String message) implements SessionResponse {}
@@ -28,7 +29,7 @@ sealed interface SessionResponse {
     /// This node does not lead the raft group, or does so no more: the session is over.
     record NotLeader() implements SessionResponse {}
 
-    /// What became of an [Ask.Propose].
+    /// What became of an [SessionRequest.Propose].
     record Proposed(long call, ProposalOutcome outcome) implements SessionResponse {}
 
     /// The answer to a call.

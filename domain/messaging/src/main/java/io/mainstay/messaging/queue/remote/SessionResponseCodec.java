@@ -11,7 +11,8 @@ import io.mainstay.messaging.queue.state.PublishReply;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The bytes of a [Tell]: a number for the kind, then the fields in the order of the record. Several stand behind each other.
+/// The bytes of a [SessionResponse]: a number for the kind, then the fields in the order of the
+/// record. Several stand behind each other.
 final class SessionResponseCodec {
 
     private static final int SUBSCRIBED = 1;

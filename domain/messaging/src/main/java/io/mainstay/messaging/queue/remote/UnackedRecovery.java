@@ -51,8 +51,9 @@ public final class UnackedRecovery {
         }
     }
 
-    /// @param nodes all whose clients may use queues of this node's raft groups through a [SessionLink]
-    /// @param answers whether a node can be reached
+    /// @param nodes all whose clients may use queues of this node's raft groups through a
+    ///     [SessionLink]
+    /// @param isReachable whether a node can be reached
     /// @param nowMs monotonic
     public UnackedRecovery(
             SessionLink link,
@@ -68,7 +69,8 @@ public final class UnackedRecovery {
 
     /// This node leads the group since that term.
     ///
-    /// @param then see [io.mainstay.messaging.queue.leader.DispatcherPort#awaitClaims]
+    /// @param callback see
+    ///     [io.mainstay.messaging.queue.leader.DispatcherContext#awaitUnackedRecovery]
     public boolean start(int group, int term, Runnable callback) {
         Set<Integer> peers = new TreeSet<>(nodes.get());
         if (peers.isEmpty()) {

@@ -1,6 +1,8 @@
-/// Queues that another node leads. What a connection asks of them goes there as an [Ask] and comes back as a [Tell], over a [SessionLink]. At the connection's node
-/// stand [FarSession] and [FarLog], at the leader's a [ServedSession] with a session of its own in which nothing is different. Start at [FarSessions] and
-/// [ServedSessions].
+/// Queues that another node leads. What a connection asks of them goes there as an [SessionRequest]
+/// and comes back as a [SessionResponse], over a [SessionLink]. At the connection's node stand
+/// [RemoteQueueSession] and [RemoteCommandLog], at the leader's a [ServedSession] with a session of
+/// its own in which nothing is different. Start at [RemoteSessionManager] and
+/// [ServedSessionManager].
 @NullMarked
 package io.mainstay.messaging.queue.remote;
 

@@ -51,7 +51,8 @@ final class MultiGroupCommit {
     }
 
     /// @param leaders the session's, by raft group
-    /// @param loop the session's event loop; one that has ended does nothing more, and what was taken comes back
+    /// @param eventLoop the session's event loop; one that has ended does nothing more, and what
+    ///     was taken comes back
     /// @param done told there whether all of it is done
     MultiGroupCommit(
             IntFunction<LeaderSession> leaders,
@@ -123,7 +124,8 @@ final class MultiGroupCommit {
                 });
     }
 
-    /// @param then told on the session's event loop whether all is done but for what full queues did not take
+    /// @param callback told on the session's event loop whether all is done but for what full
+    ///     queues did not take
     private void run(Map<Integer, Step> groupSteps, Consumer<Boolean> callback) {
         if (groupSteps.isEmpty()) {
             callback.accept(true);

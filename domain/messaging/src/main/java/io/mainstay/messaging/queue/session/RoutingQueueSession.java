@@ -25,7 +25,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
-/// [QueueSession] at the connection: publishes go to the [Ingress] of their raft groups, everything else to a [LeaderSession] for each. Event loop only.
+/// [QueueSession] at the connection: publishes go to the [QueueIngress] of their raft groups,
+/// everything else to a [LeaderSession] for each. Event loop only.
 public final class RoutingQueueSession implements QueueSession, PublishSink {
 
     /// What a message takes beside its body and its properties, for the connection's limit.

@@ -129,7 +129,7 @@ final class ChunkedBodyIndex {
         }
     }
 
-    /// See [StateMachine#bodyBytes()].
+    /// See [StateMachine#livePayloadBytes()].
     long bytes() {
         long[] sum = new long[1];
         forEachPayload(

@@ -7,7 +7,8 @@ import io.mainstay.kernel.timer.Timer;
 /// @param dueMs Unix time when it is to be routed
 /// @param address and
 /// @param bytes and
-/// @param bodyBytes as of an [Entry]; no other message that waits at the same exchange has this address
+/// @param bodyBytes as of an [QueueEntry]; no other message that waits at the same exchange has
+///     this address
 public record DelayedMessage(long dueMs, long address, int bytes, int bodyBytes)
         implements Comparable<DelayedMessage> {
 

@@ -12,14 +12,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/// The entries of one lane by number, from the oldest that is kept to the newest: blocks of up to [#BLOCK] entries with four longs each.
+/// The entries of one lane by number, from the oldest that is kept to the newest: blocks of up to
+/// [#BLOCK_ENTRIES] entries with four longs each.
 ///
 /// ```
 /// address | bytes (high half), bodyBytes (low half) | timeMs | expiresMs
 /// ```
-/// A few full blocks and the one that grows are in the heap; a backlog's others are given to the [BlockStore] when they are full, and come back
-/// a few at a time when somebody asks. So a queue takes the same heap whether a thousand messages wait or ten million. Where queues are so many that this is too
-/// much ([QueueMemory]), blocks are shorter and only what came last stays; where blocks begin and end is each member's own.
+/// A few full blocks and the one that grows are in the heap; a backlog's others are given to the
+/// [BlockStore] when they are full, and come back a few at a time when somebody asks. So a queue
+/// takes the same heap whether a thousand messages wait or ten million. Where queues are so many
+/// that this is too much ([QueueMemory]), blocks are shorter and only what came last stays; where
+/// blocks begin and end is each member's own.
 final class EntryIndex {
 
     /// Entries in a block, at most: 32 KiB.
@@ -495,7 +498,8 @@ final class EntryIndex {
         return slot(number).summary;
     }
 
-    /// Takes a block over that is in the store. The caller fills the summary and then calls [#summarized].
+    /// Takes a block over that is in the store. The caller fills the summary and then calls
+    /// [#onSummaryRestored].
     Summary addStored(long from, long blockEnd, long handle) {
         Slot slot = new Slot(from);
         slot.handle = handle;

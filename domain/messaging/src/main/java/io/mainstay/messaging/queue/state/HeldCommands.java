@@ -80,7 +80,8 @@ final class HeldCommands {
         return lowest[0];
     }
 
-    /// Names what is held of messages and begins at or above `from` and below `to`; pieces of large bodies are named by [LargeBodies].
+    /// Names what is held of messages and begins at or above `from` and below `to`; pieces of large
+    /// bodies are named by [ChunkedBodyIndex].
     void forEachPayload(long from, long to, PayloadSink sink) {
         for (Transaction transaction : transactions.values()) {
             for (QueueCommand command : transaction.commands) {
@@ -101,7 +102,7 @@ final class HeldCommands {
         }
     }
 
-    /// See [StateMachine#bodyBytes()].
+    /// See [StateMachine#livePayloadBytes()].
     long bytes() {
         long[] sum = new long[1];
         forEachPayload(

@@ -72,8 +72,9 @@ public final class PriorityLevel {
         return tail;
     }
 
-    /// The first message from the floor on from which the bodies up to the newest have no more than `most` bytes; `tail` if there is none. Only for a lane
-    /// without settled messages above the floor. Asks the first and the last block in question for more than their summaries.
+    /// The first message from the floor on from which the bodies up to the newest have no more than
+    /// `maxBytes` bytes; `tail` if there is none. Only for a lane without settled messages above
+    /// the floor. Asks the first and the last block in question for more than their summaries.
     public long firstWithin(long maxBytes) {
         long surplus = bytes - maxBytes;
         long n = floor;

@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/// Which entries of senders that number them have happened, and with which replies: what a sender sends again happens once, and nothing happens before what it sent earlier.
+/// Which entries of senders that number them have happened, and with which replies: what a sender
+/// sends again happens once, and nothing happens before what it sent earlier.
 ///
-/// Part of the state. A sender that was not heard of for [#IDLE_MS] is forgotten, by the time of the log, and so is the one that was not heard of for longest if there are too
-/// many; nobody sends anything again after so long.
+/// Part of the state. A sender that was not heard of for [#IDLE_TIMEOUT_MS] is forgotten, by the
+/// time of the log, and so is the one that was not heard of for longest if there are too many;
+/// nobody sends anything again after so long.
 final class ProposalDeduplicator {
 
     static final int MAX_SENDERS = 4_096;
@@ -25,7 +27,8 @@ final class ProposalDeduplicator {
     /// The longest unused first.
     private final LinkedHashMap<Long, Sender> senders = new LinkedHashMap<>();
 
-    /// The offset of the entry that began with a number last; its other commands are judged by `missing` and `repeated`.
+    /// The offset of the entry that began with a number last; its other commands are judged by
+    /// `missing` and `originalReplies`.
     private long offset = -1;
 
     private boolean missing;
@@ -45,7 +48,8 @@ final class ProposalDeduplicator {
         long usedMs;
         long last;
 
-        /// Of the last entries, by number modulo [#UNDER_WAY]: place among the commands and reply of each that is not the usual one, in turn.
+        /// Of the last entries, by number modulo [#MAX_IN_FLIGHT]: place among the commands and
+        /// reply of each that is not the usual one, in turn.
         final long[][] replies = new long[MAX_IN_FLIGHT][0];
     }
 

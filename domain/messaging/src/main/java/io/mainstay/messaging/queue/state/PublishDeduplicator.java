@@ -9,11 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 
-/// What came of publishers that number their messages, for each queue of a group. Part of the state: what a queue has stored and what is known of its
-/// publishers is of the same moment.
+/// What came of publishers that number their messages, for each queue of a group. Part of the
+/// state: what a queue has stored and what is known of its publishers is of the same moment.
 ///
-/// A publisher is forgotten when it was not heard of at a queue for [#IDLE_MS], by the time of the log, and the one that was not heard of for longest if
-/// there are too many. What it sends again then is stored again.
+/// A publisher is forgotten when it was not heard of at a queue for [#IDLE_TIMEOUT_MS], by the time
+/// of the log, and the one that was not heard of for longest if there are too many. What it sends
+/// again then is stored again.
 final class PublishDeduplicator {
 
     /// Publishers of one queue.

@@ -36,10 +36,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 
-/// What the queues of one data group hold. A message's bytes stay in the group's bodies; a queue keeps an entry that points at them.
+/// What the queues of one data group hold. A message's bytes stay in the group's bodies; a queue
+/// keeps an entry that points at them.
 ///
-/// Who consumes, what is in hand and what has expired is the leader's knowledge ([io.mainstay.messaging.queue.leader.Dispatcher]); here stands what
-/// must survive it: which messages there are, which are settled, how often one came back.
+/// Who consumes, what is in hand and what has expired is the leader's knowledge
+/// ([io.mainstay.messaging.queue.leader.QueueDispatcher]); here stands what must survive it: which
+/// messages there are, which are settled, how often one came back.
 public final class QueueMachine implements StateMachine<QueueCommand, PublishReply> {
 
     /// Queues whose heap is looked at together.

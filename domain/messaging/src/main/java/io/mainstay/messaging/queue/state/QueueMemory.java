@@ -24,7 +24,7 @@ public final class QueueMemory {
         CRITICAL
     }
 
-    /// @param enough bytes that queues may take before they keep less
+    /// @param budgetBytes bytes that queues may take before they keep less
     public QueueMemory(long budgetBytes) {
         this.budgetBytes = budgetBytes;
     }

@@ -20,9 +20,11 @@ import java.util.zip.CRC32C;
 ///                         large bodies, lowest address, highest address, whether an address in it is lower than one before it;
 ///                         or 0 for blocks in the heap, the number behind the last of them, and their entries from the floor on (address, bytes and bodyBytes, timeMs, expiresMs)
 /// ```
-/// and at the end the [LargeBodies], the [DelayedSnapshot], the [SequenceWindows], the [HeldCommands] and the [Senders]. Version 4 had no senders. In version 3 all blocks but
-/// the last had 1,024 entries, and their numbers were not written. All numbers are longs; a list has its length in front. Entries of settled messages above the floor are
-/// written, too: an index has no holes. A block that is in the [BlockStore] is only named.
+/// and at the end the [ChunkedBodyIndex], the [DelayedExchangeSnapshot], the [PublishDeduplicator],
+/// the [HeldCommands] and the [ProposalDeduplicator]. Version 4 had no senders. In version 3 all
+/// blocks but the last had 1,024 entries, and their numbers were not written. All numbers are
+/// longs; a list has its length in front. Entries of settled messages above the floor are written,
+/// too: an index has no holes. A block that is in the [BlockStore] is only named.
 final class QueueSnapshot {
 
     static final int VERSION = 5;
@@ -36,7 +38,8 @@ final class QueueSnapshot {
 
     private QueueSnapshot() {}
 
-    /// @param named whether blocks in the store are named, instead of written with what they hold
+    /// @param byHandle whether blocks in the store are named, instead of written with what they
+    ///     hold
     static void write(
             TreeMap<Long, QueueState> queues,
             ChunkedBodyIndex chunkedBodies,

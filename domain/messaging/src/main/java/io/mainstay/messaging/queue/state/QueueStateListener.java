@@ -9,10 +9,10 @@ public interface QueueStateListener {
     /// @param deleted ids of those that are gone
     void onApplied(Collection<QueueState> queues, Collection<Long> deleted);
 
-    /// Delayed exchanges that were opened or where messages came or went; before [#applied].
+    /// Delayed exchanges that were opened or where messages came or went; before [#onApplied].
     void onDelayedExchangesChanged(Collection<DelayedExchangeState> exchanges);
 
-    /// What full queues did not take; before [#applied].
+    /// What full queues did not take; before [#onApplied].
     void onPublishesRejected(Collection<RejectedMessage> messages);
 
     /// Everything is as a snapshot has it.

@@ -13,11 +13,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The arguments of `queue.declare` that RabbitMQ knows: which type of queue takes them, and what they may be. An argument that a type does not take is
-/// refused if another type takes it; names that no type knows are kept and mean nothing.
+/// The arguments of `queue.declare` that RabbitMQ knows: which type of queue takes them, and what
+/// they may be. An argument that a type does not take is refused if another type takes it; names
+/// that no type knows are kept and mean nothing.
 ///
 /// @param types that take it
-/// @param check of the value
+/// @param validator of the value
 public record QueueArgument(String name, Set<Type> types, Validator validator) {
 
     public static final String TYPE = "x-queue-type";

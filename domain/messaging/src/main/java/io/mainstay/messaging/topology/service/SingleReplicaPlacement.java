@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 
 /// Where durable queues lie that are to have one copy.
 ///
-/// @param here raft id of this node
-/// @param others raft ids of the other nodes that can be reached
+/// @param localNode raft id of this node
+/// @param reachableNodes raft ids of the other nodes that can be reached
 record SingleReplicaPlacement(int localNode, Supplier<Set<Integer>> reachableNodes) {
 
     /// The node for the queue; `null` if it is to have more copies, or is there.

@@ -67,7 +67,7 @@ public final class TopologyService implements Topology {
 
     /// Queues with one copy may lie on other nodes from here on.
     ///
-    /// @param others raft ids of those that can be reached
+    /// @param reachableNodes raft ids of those that can be reached
     public void enableClusterPlacement(Supplier<Set<Integer>> reachableNodes) {
         placement = new SingleReplicaPlacement(node, reachableNodes);
     }

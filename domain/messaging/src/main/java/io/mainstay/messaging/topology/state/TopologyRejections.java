@@ -12,7 +12,7 @@ final class TopologyRejections {
         return new Rejected(Reason.NOT_FOUND, "vhost '" + name + "' not found");
     }
 
-    /// @param what as RabbitMQ names it: `queue 'q' in vhost '/'`
+    /// @param resource as RabbitMQ names it: `queue 'q' in vhost '/'`
     static Rejected notFound(String resource) {
         return new Rejected(Reason.NOT_FOUND, "no " + resource);
     }

@@ -8,10 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// What the arguments of a binding ask of headers. `x-match` is `all` (also if it is missing), `any`, or one of these with `-with-x`; without that,
-/// arguments that begin with `x-` ask nothing. A void argument asks that the header is there; numbers are compared by value.
+/// What the arguments of a binding ask of headers. `x-match` is `matchAll` (also if it is missing),
+/// `any`, or one of these with `-with-x`; without that, arguments that begin with `x-` ask nothing.
+/// A void argument asks that the header is there; numbers are compared by value.
 ///
-/// @param all all must fit, otherwise one of them
+/// @param matchAll all must fit, otherwise one of them
 record HeaderBindingMatcher(boolean matchAll, List<HeaderCondition> conditions) {
 
     static final String X_MATCH = "x-match";

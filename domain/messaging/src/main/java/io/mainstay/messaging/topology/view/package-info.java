@@ -1,4 +1,5 @@
-/// What readers see of the topology, and how messages are routed on it: immutable, shared between moments. Start with [PublishedVhost].
+/// What readers see of the topology, and how messages are routed on it: immutable, shared between
+/// moments. Start with [ImmutableVhostView].
 @NullMarked
 package io.mainstay.messaging.topology.view;
 

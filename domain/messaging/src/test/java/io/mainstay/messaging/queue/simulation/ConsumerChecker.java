@@ -36,14 +36,14 @@ final class ConsumerChecker {
     /// By queue: who was served last of those that are served alone.
     private final Map<Long, SimSubscription> lastServed = new HashMap<>();
 
-    /// By queue: see [#touches].
+    /// By queue: see [#consumerChanges].
     private final Map<Long, Integer> consumerChanges = new HashMap<>();
 
     private final Map<Long, Long> usedNanos = new HashMap<>();
 
     private record MessageKey(long queue, long sequence) {}
 
-    /// @param holder a number for each reader
+    /// @param owner a number for each reader
     private record Ownership(long owner, int node, int term, long nanos) {}
 
     ConsumerChecker(SimTopology topology, MessageChecker messageChecker) {

@@ -188,7 +188,7 @@ final class MessageChecker {
         }
     }
 
-    /// @param alone see [QueueContents]
+    /// @param singleVoter see [QueueContentChecker]
     MessageChecker(SimTopology topology, boolean singleVoter) {
         this.topology = topology;
         this.contents = new QueueContentChecker(topology, this, singleVoter);

@@ -204,7 +204,7 @@ class PlantedQueueBugsTest {
         final Supplier<QueueBugInjector> plant;
         final String failurePattern;
 
-        /// @param found what the failure says, as a pattern
+        /// @param failurePattern what the failure says, as a pattern
         Bug(int nodes, Supplier<QueueBugInjector> plant, String failurePattern) {
             this.nodes = nodes;
             this.plant = plant;

@@ -48,7 +48,8 @@ final class QueueContentChecker {
 
     private record Upload(int group, long process, long upload) {}
 
-    /// @param alone one voter, whose machines may have been further than its disk when the power was cut
+    /// @param singleVoter one voter, whose machines may have been further than its disk when the
+    ///     power was cut
     QueueContentChecker(SimTopology topology, MessageChecker messageChecker, boolean singleVoter) {
         this.topology = topology;
         this.messageChecker = messageChecker;

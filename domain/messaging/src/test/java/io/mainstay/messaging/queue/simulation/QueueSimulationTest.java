@@ -10,9 +10,10 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Queues under every fault at once: what was confirmed is delivered, as it was sent, in order, and marked if it comes again; members agree. Streams are read
-/// without a gap, queues go when they should and nothing else goes with them, and who keeps a delivery too long loses it. What must hold in detail: [MessageBook],
-/// [QueueContents], [ConsumerBook].
+/// Queues under every fault at once: what was confirmed is delivered, as it was sent, in order, and
+/// marked if it comes again; members agree. Streams are read without a gap, queues go when they
+/// should and nothing else goes with them, and who keeps a delivery too long loses it. What must
+/// hold in detail: [MessageChecker], [QueueContentChecker], [ConsumerChecker].
 class QueueSimulationTest {
 
     @Test

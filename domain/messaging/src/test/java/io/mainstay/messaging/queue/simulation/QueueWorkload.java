@@ -78,7 +78,7 @@ final class QueueWorkload implements SimWorkload {
 
     private boolean quiet;
 
-    /// @param alone one voter
+    /// @param singleVoter one voter
     QueueWorkload(boolean singleVoter, QueueBugInjector injector) {
         this.injector = injector;
         this.nodes = singleVoter ? 1 : 3;
@@ -128,7 +128,7 @@ final class QueueWorkload implements SimWorkload {
         return ++numbers;
     }
 
-    /// Runs `body` after so long, whatever becomes of any node.
+    /// Runs `task` after so long, whatever becomes of any node.
     void runAfter(long nanos, Runnable task) {
         Objects.requireNonNull(first).scheduleExternal(nanos, task);
     }
@@ -266,7 +266,7 @@ final class QueueWorkload implements SimWorkload {
             recordNewMessages(true);
         }
 
-        /// @param known whether somebody has noted what is there
+        /// @param alreadyRecorded whether somebody has noted what is there
         private void recordNewMessages(boolean alreadyRecorded) {
             for (QueueState queue : queues.queues()) {
                 for (int number : queue.priorities()) {

@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What clients of a [FarNode] must not notice of leaders that fail and change.
+/// What clients of a [SimRemoteNode] must not notice of leaders that fail and change.
 ///
 /// - What is in hand stays there: nobody is given it as well, as long as the connection stands.
-/// - Whatever comes a second time is marked: so may what was acknowledged, if a leader fails that had not written it down.
+/// - Whatever comes a second time is marked: so may what was acknowledged, if a leader fails that
+///   had not written it down.
 /// - Where one consumer is served, messages come in their order, marked or not.
 final class RemoteClientChecker {
 
@@ -25,7 +26,7 @@ final class RemoteClientChecker {
 
     private record MessageKey(long queue, long sequence) {}
 
-    /// @param holder `null`: it went back
+    /// @param owner `null`: it went back
     private record Ownership(@Nullable SimRemoteSubscription owner, boolean settled) {}
 
     RemoteClientChecker(SimTopology topology) {

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// Connections between nodes with members and [nodes without one][FarNode]: frames come once and in order, until a connection ends, with the process at its other end or by
-/// itself.
+/// Connections between nodes with members and [nodes without one][SimRemoteNode]: frames come once
+/// and in order, until a connection ends, with the process at its other end or by itself.
 final class SimLinks {
 
     private static final long MS = 1_000_000;

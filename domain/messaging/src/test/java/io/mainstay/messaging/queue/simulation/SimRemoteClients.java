@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// Clients of one data group at a [FarNode]: whatever happens to its leaders, everything that they ask is answered as if nothing had.
+/// Clients of one data group at a [SimRemoteNode]: whatever happens to its leaders, everything that
+/// they ask is answered as if nothing had.
 final class SimRemoteClients {
 
     private static final long MS = 1_000_000;

@@ -15,7 +15,8 @@ import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/// A consumer at a [FarNode], which never hears that it was cancelled, unless its queue is deleted.
+/// A consumer at a [SimRemoteNode], which never hears that it was cancelled, unless its queue is
+/// deleted.
 final class SimRemoteSubscription implements DeliveryListener {
 
     private static final long MS = 1_000_000;

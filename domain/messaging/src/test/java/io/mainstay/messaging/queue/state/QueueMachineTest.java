@@ -42,7 +42,7 @@ class QueueMachineTest {
 
     /// A message of the model, by sequence.
     ///
-    /// @param pieces address and bytes of each in turn, of a large one
+    /// @param chunks address and bytes of each in turn, of a large one
     private record Message(long address, int bodyBytes, List<Long> chunks) {}
 
     private static final class Model {

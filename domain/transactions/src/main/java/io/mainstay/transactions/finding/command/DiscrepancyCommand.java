@@ -15,7 +15,7 @@ import java.util.List;
 /// service | number of findings | each: gid, branch, sentence
 /// ```
 ///
-/// @param found all of that service; none: it agrees with the log
+/// @param discrepancies all of that service; none: it agrees with the log
 public record DiscrepancyCommand(String service, List<TransactionDiscrepancy> discrepancies) {
 
     /// The [FormatLevel] at which this form appeared.

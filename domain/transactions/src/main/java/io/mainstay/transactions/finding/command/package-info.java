@@ -1,4 +1,5 @@
-/// What services' reports have brought to light, on its way to the log. Start with [FindingCommand].
+/// What services' reports have brought to light, on its way to the log. Start with
+/// [DiscrepancyCommand].
 @NullMarked
 package io.mainstay.transactions.finding.command;
 

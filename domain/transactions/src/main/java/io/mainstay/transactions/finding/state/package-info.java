@@ -1,4 +1,4 @@
-/// Where services do not agree with the log. Start with [FindingMachine].
+/// Where services do not agree with the log. Start with [DiscrepancyMachine].
 @NullMarked
 package io.mainstay.transactions.finding.state;
 

@@ -1,4 +1,4 @@
-/// Changes of jobs. Start with [JobCommand].
+/// Changes of jobs. Start with [ScheduledJobCommand].
 @NullMarked
 package io.mainstay.transactions.job.command;
 

@@ -1,4 +1,4 @@
-/// Jobs as the log made them. Start with [JobMachine].
+/// Jobs as the log made them. Start with [ScheduledJobMachine].
 @NullMarked
 package io.mainstay.transactions.job.state;
 

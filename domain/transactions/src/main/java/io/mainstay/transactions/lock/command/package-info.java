@@ -1,4 +1,4 @@
-/// What goes to the log about rows. Start with [LockCommand].
+/// What goes to the log about rows. Start with [RowLockCommand].
 @NullMarked
 package io.mainstay.transactions.lock.command;
 

@@ -1,4 +1,4 @@
-/// Who has which rows, as the log made it. Start with [LockMachine].
+/// Who has which rows, as the log made it. Start with [RowLockMachine].
 @NullMarked
 package io.mainstay.transactions.lock.state;
 

@@ -1,4 +1,4 @@
-/// Changes of topics of messages. Start with [TopicCommand].
+/// Changes of topics of messages. Start with [MessageTopicCommand].
 @NullMarked
 package io.mainstay.transactions.topic.command;
 

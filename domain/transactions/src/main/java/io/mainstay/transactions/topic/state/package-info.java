@@ -1,4 +1,4 @@
-/// Topics of messages as the log made them. Start with [TopicMachine].
+/// Topics of messages as the log made them. Start with [MessageTopicMachine].
 @NullMarked
 package io.mainstay.transactions.topic.state;
 

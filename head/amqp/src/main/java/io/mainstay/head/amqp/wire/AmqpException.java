@@ -8,12 +8,12 @@ public final class AmqpException extends Exception {
     private final boolean heldByOther;
     private final boolean unknownLocally;
 
-    /// @param sentence for the client, without the name of the code
+    /// @param message for the client, without the name of the code
     public AmqpException(ReplyCode code, String message) {
         this(code, message, false);
     }
 
-    /// @param taken see [#taken]
+    /// @param heldByOther see [#heldByOther]
     public AmqpException(ReplyCode code, String message, boolean heldByOther) {
         this(code, message, heldByOther, false);
     }
@@ -26,7 +26,7 @@ public final class AmqpException extends Exception {
         this.unknownLocally = unknownLocally;
     }
 
-    /// This node does not know what the client names, 404; see [#unknown()].
+    /// This node does not know what the client names, 404; see [#unknownLocally()].
     public static AmqpException unknownLocally(String message) {
         return new AmqpException(ReplyCode.NOT_FOUND, message, false, true);
     }

@@ -6,10 +6,10 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 
 import java.util.List;
 
-/// Bytes to frames. Tells a [Sink], on the event loop, and hands nothing to later handlers.
+/// Bytes to frames. Tells a [Listener], on the event loop, and hands nothing to later handlers.
 ///
-/// Buffers at most one frame: a declared length beyond the limit is refused before its bytes come, and bytes are held only as they come.
-/// After the first error nothing more is read.
+/// Buffers at most one frame: a declared length beyond the limit is refused before its bytes come,
+/// and bytes are held only as they come. After the first error nothing more is read.
 public final class AmqpFrameDecoder extends ByteToMessageDecoder {
 
     /// Who hears of frames.

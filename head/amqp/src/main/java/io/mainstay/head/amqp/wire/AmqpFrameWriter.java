@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 
 /// Frames to bytes, in the order of the calls. Event loop only.
 ///
-/// Small things are collected in a chunk; a body beyond [#COPIED_BYTES] is written from where it stands, between two slices of the chunk.
-/// Nothing leaves before [#flush].
+/// Small things are collected in a chunk; a body beyond [#MAX_COPY_BYTES] is written from where it
+/// stands, between two slices of the chunk. Nothing leaves before [#flush].
 public final class AmqpFrameWriter {
 
     /// A body frame up to this is cheaper to copy than to write as a buffer of its own.

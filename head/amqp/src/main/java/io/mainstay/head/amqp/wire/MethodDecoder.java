@@ -10,7 +10,7 @@ import io.netty.buffer.ByteBuf;
 
 import java.nio.ByteBuffer;
 
-/// Bytes of a method frame to a [Method].
+/// Bytes of a method frame to a [AmqpMethod].
 public final class MethodDecoder {
 
     private MethodDecoder() {}

@@ -9,7 +9,7 @@ import io.netty.buffer.ByteBufUtil;
 
 import java.nio.ByteBuffer;
 
-/// The methods that a server sends. Event loop only; nothing leaves before [FrameWriter#flush].
+/// The methods that a server sends. Event loop only; nothing leaves before [AmqpFrameWriter#flush].
 public final class MethodWriter {
 
     private static final int SHORT_STRING_BYTES = 255;
@@ -41,7 +41,7 @@ public final class MethodWriter {
         frames.end();
     }
 
-    /// @param failing [MethodId] of the method that was wrong, 0: none
+    /// @param failedMethodId [MethodId] of the method that was wrong, 0: none
     public void connectionClose(int code, String text, int failedMethodId) {
         close(frames.beginMethod(0, MethodId.CONNECTION_CLOSE), code, text, failedMethodId);
     }

@@ -1,4 +1,5 @@
-/// AMQP 0-9-1 on the wire: frames and methods as bytes, and nothing of what they mean. Start at [FrameDecoder] and [Method].
+/// AMQP 0-9-1 on the wire: frames and methods as bytes, and nothing of what they mean. Start at
+/// [AmqpFrameDecoder] and [AmqpMethod].
 @NullMarked
 package io.mainstay.head.amqp.wire;
 

@@ -7,7 +7,7 @@ public final class BadMessageException extends Exception {
     private final int status;
 
     /// @param status that a client gets for it
-    /// @param sentence what is wrong with it
+    /// @param message what is wrong with it
     public BadMessageException(int status, String message) {
         super(message, null, false, false);
         this.status = status;

@@ -22,7 +22,7 @@ public final class ChunkedBodyWriter {
                         .asReadOnly());
     }
 
-    /// @param piece released when it is written; an empty one would end the body and is left out
+    /// @param chunk released when it is written; an empty one would end the body and is left out
     public static void write(ChannelHandlerContext context, ByteBuf chunk) {
         if (!chunk.isReadable()) {
             chunk.release();

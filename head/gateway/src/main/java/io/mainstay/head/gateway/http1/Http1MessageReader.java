@@ -40,7 +40,7 @@ public final class Http1MessageReader {
         /// @return length of the body, or one of [ResponseHead]'s words for it
         long onHead(byte[] bytes, int end) throws BadMessageException;
 
-        /// @param piece the taker's to release
+        /// @param chunk the taker's to release
         void onBody(ByteBuf chunk);
 
         /// @param trailers fields behind the last chunk; to be read only
@@ -77,7 +77,7 @@ public final class Http1MessageReader {
         return state != State.HEAD || partialLength > 0;
     }
 
-    /// Reads what it can; what is left over waits for [Taker#pauses] to end.
+    /// Reads what it can; what is left over waits for [ReadListener#isPaused] to end.
     public void read(ByteBuf in) throws BadMessageException {
         while (in.isReadable() && !listener.isPaused()) {
             switch (state) {

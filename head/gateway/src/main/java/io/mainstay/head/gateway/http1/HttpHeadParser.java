@@ -56,7 +56,7 @@ final class HttpHeadParser {
     }
 
     /// @param from behind the first line
-    /// @param response of a service, where a length that is told twice alike is taken
+    /// @param isResponse of a service, where a length that is told twice alike is taken
     void parseHeaders(int from, boolean isResponse) throws BadMessageException {
         int position = from;
         while (bytes[position] != '\r') {

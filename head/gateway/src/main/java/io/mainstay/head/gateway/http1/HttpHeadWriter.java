@@ -66,7 +66,7 @@ public final class HttpHeadWriter implements HeaderFields.Sink {
 
     /// All fields but those that end with a connection and those that say how long a body is.
     ///
-    /// @param hops whether there are some that end with the connection
+    /// @param hasHopByHopHeaders whether there are some that end with the connection
     public HttpHeadWriter headers(HeaderFields fields, boolean hasHopByHopHeaders) {
         if (hasHopByHopHeaders) {
             HopByHopHeaders.remove(fields);

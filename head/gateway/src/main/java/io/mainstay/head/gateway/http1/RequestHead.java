@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /// @param path percent-encoded, begins with `/`; `*` of OPTIONS
 /// @param query without `?`, `null` if there is none
 /// @param length of the body; -1: it comes in chunks
-/// @param persistent whether more requests may follow on the connection
-/// @param chunkable whether the client understands answers in chunks
-/// @param upgrades whether it asks for a WebSocket
-/// @param hops whether there are fields that end with this connection
+/// @param keepAlive whether more requests may follow on the connection
+/// @param supportsChunked whether the client understands answers in chunks
+/// @param upgrade whether it asks for a WebSocket
+/// @param hasHopByHopHeaders whether there are fields that end with this connection
 public record RequestHead(
         String method,
         String path,
@@ -64,7 +64,7 @@ public record RequestHead(
     /// Of HTTP/2, which tells all this in fields of its own.
     ///
     /// @param fields with `host`
-    /// @param ended whether no body follows
+    /// @param endStream whether no body follows
     public static RequestHead fromHttp2(String method, String target, HeaderFields fields, boolean endStream)
             throws BadMessageException {
         if (!HeaderFields.isValidName(method) || method.equals("CONNECT")) {

@@ -8,8 +8,8 @@ import java.util.Arrays;
 ///
 /// @param status 100 to 999
 /// @param length of the body; -1: it comes in chunks; -2: it ends with the connection
-/// @param persistent whether the connection can be used again
-/// @param hops whether there are fields that end with this connection
+/// @param keepAlive whether the connection can be used again
+/// @param hasHopByHopHeaders whether there are fields that end with this connection
 public record ResponseHead(
         int status, HeaderFields fields, long length, boolean keepAlive, boolean hasHopByHopHeaders) {
 
@@ -33,7 +33,7 @@ public record ResponseHead(
         return status;
     }
 
-    /// @param bodiless whether the request was HEAD
+    /// @param headRequest whether the request was HEAD
     public static ResponseHead parse(byte[] bytes, int end, boolean headRequest)
             throws BadMessageException {
         HttpHeadParser parser = new HttpHeadParser(bytes, end);

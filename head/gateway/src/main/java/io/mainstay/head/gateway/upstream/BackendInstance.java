@@ -34,7 +34,7 @@ public final class BackendInstance {
     private volatile boolean ejected;
 
     /// @param host name or address
-    /// @param named whether an operator wrote the address down
+    /// @param configured whether an operator wrote the address down
     BackendInstance(String host, int port, boolean secure, boolean configured) {
         this(host, port, secure, configured, "", null);
     }
@@ -72,7 +72,7 @@ public final class BackendInstance {
 
     /// The same for requests that show a client certificate: it has connections of its own.
     ///
-    /// @param shown its name; empty: none
+    /// @param certificateName its name; empty: none
     public BackendInstance withClientCertificate(String certificateName) {
         return certificateName.isEmpty() || !secure
                 ? this
@@ -129,7 +129,7 @@ public final class BackendInstance {
         }
     }
 
-    /// @param atOnce whether this failure is proof enough: nobody listens there
+    /// @param ejectImmediately whether this failure is proof enough: nobody listens there
     public void recordFailure(boolean ejectImmediately, long nowNanos) {
         if (failures.incrementAndGet() >= EJECTION_THRESHOLD || ejectImmediately || ejected) {
             int doublings = Math.min(ejections.getAndIncrement(), MAX_DOUBLINGS);

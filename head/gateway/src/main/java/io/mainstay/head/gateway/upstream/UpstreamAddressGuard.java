@@ -19,9 +19,9 @@ public final class UpstreamAddressGuard {
     private final boolean loopbackOnly;
     private final Predicate<InetAddress> isLocal;
 
-    /// @param own what the node listens on at this moment
-    /// @param loopback whether only this machine can reach the gateway
-    /// @param ofThisMachine whether an address is one of this machine's
+    /// @param ownEndpoints what the node listens on at this moment
+    /// @param loopbackOnly whether only this machine can reach the gateway
+    /// @param isLocal whether an address is one of this machine's
     UpstreamAddressGuard(
             Supplier<List<Endpoint>> ownEndpoints, boolean loopbackOnly, Predicate<InetAddress> isLocal) {
         this.ownEndpoints = ownEndpoints;
@@ -44,7 +44,7 @@ public final class UpstreamAddressGuard {
 
     /// Why a request may not go there; empty: it may.
     ///
-    /// @param named whether an operator wrote the address down
+    /// @param configured whether an operator wrote the address down
     String rejectionReason(InetAddress address, int port, boolean configured) {
         if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
             return "no server has the address " + address.getHostAddress();

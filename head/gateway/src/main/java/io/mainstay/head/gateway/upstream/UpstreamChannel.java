@@ -10,14 +10,15 @@ public interface UpstreamChannel {
     ///
     /// @param host what the service sees as `Host`; empty: its own address
     /// @param chunked whether a body of unknown length follows
-    /// @param upgrades whether the connection shall become a WebSocket
-    /// @param hops whether the request has fields that end with the client's connection
+    /// @param upgrade whether the connection shall become a WebSocket
+    /// @param hasHopByHopHeaders whether the request has fields that end with the client's
+    ///     connection
     record SendOptions(String host, boolean chunked, boolean upgrade, boolean hasHopByHopHeaders) {}
 
     /// Sends the head; nothing leaves before [#flush].
     void sendHead(GatewayRequest request, SendOptions options);
 
-    /// @param piece of the request's body; released when it is written
+    /// @param chunk of the request's body; released when it is written
     void sendBody(ByteBuf chunk);
 
     /// The request is complete.

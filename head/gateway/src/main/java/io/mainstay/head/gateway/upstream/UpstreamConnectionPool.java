@@ -65,7 +65,7 @@ public final class UpstreamConnectionPool {
     private final Http2ConnectionPool http2Pool;
     private final Map<BackendInstance, ArrayDeque<Http1UpstreamConnection>> idle = new HashMap<>();
 
-    /// @param type of sockets that the loop takes
+    /// @param channelType of sockets that the loop takes
     public UpstreamConnectionPool(EventLoop loop, Class<? extends Channel> channelType, Context shared) {
         this.http2Pool = new Http2ConnectionPool(this);
         this.loop = loop;
@@ -77,15 +77,15 @@ public final class UpstreamConnectionPool {
         return headWriter;
     }
 
-    /// As [#ask], over HTTP/2, where one connection has many requests.
+    /// As [#acquire], over HTTP/2, where one connection has many requests.
     public void acquireStream(BackendInstance backend, int connectTimeoutMs, UpstreamListener listener) {
         http2Pool.acquire(backend, connectTimeoutMs, listener);
     }
 
-    /// Gives `asker` a connection, now or later, or a failure.
+    /// Gives `listener` a connection, now or later, or a failure.
     ///
-    /// @param fresh whether it must be a new one
-    /// @param connectMs at most
+    /// @param newConnection whether it must be a new one
+    /// @param connectTimeoutMs at most
     public void acquire(BackendInstance backend, boolean newConnection, int connectTimeoutMs, UpstreamListener listener) {
         Http1UpstreamConnection pooled = newConnection ? null : pollIdle(backend);
         if (pooled != null) {

@@ -2,7 +2,7 @@ package io.mainstay.head.gateway.upstream;
 
 /// Why a service did not answer.
 ///
-/// @param sentence for people, without the name of the service
+/// @param message for people, without the name of the service
 public record UpstreamFailure(Cause cause, String message) {
 
     /// What went wrong, with the status that a client gets for it.

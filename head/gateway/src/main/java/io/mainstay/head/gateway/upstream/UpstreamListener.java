@@ -15,7 +15,7 @@ public interface UpstreamListener {
 
     void onHead(ResponseHead head);
 
-    /// @param piece the asker's to release
+    /// @param chunk the asker's to release
     void onBody(ByteBuf chunk);
 
     /// The answer is complete; the connection is no longer the asker's.
@@ -23,7 +23,7 @@ public interface UpstreamListener {
     /// @param trailers fields behind the body; to be read only
     void onComplete(HeaderFields trailers);
 
-    /// There will be no (more) answer; the connection is gone. May come before [#connected].
+    /// There will be no (more) answer; the connection is gone. May come before [#onConnected].
     void onFailure(UpstreamFailure failure);
 
     /// What was read just now is complete: time to send it on.

@@ -41,9 +41,9 @@ public final class UpstreamLoadBalancer {
     }
 
     /// @param view `null` for a fixed list of servers
-    /// @param weights sums from the first on
-    /// @param sinceMs Unix time from which on each is up
-    /// @param near those of the gateway's zone; `null`: there are none, or all are
+    /// @param cumulativeWeights sums from the first on
+    /// @param upSinceMs Unix time from which on each is up
+    /// @param sameZone those of the gateway's zone; `null`: there are none, or all are
     private record Candidates(
             @Nullable ServiceInstancesView view,
             List<BackendInstance> backends,

@@ -19,7 +19,7 @@ public final class ZooKeeperErrorCode {
 
     private ZooKeeperErrorCode() {}
 
-    /// The connection is closed in place of an answer where this says so, see [#closes].
+    /// The connection is closed in place of an answer where this says so, see [#closesConnection].
     public static int of(CoordinationError error) {
         return switch (error) {
             case NO_NODE -> NO_NODE;

@@ -7,9 +7,11 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Cuts what a client sends into frames: length (4), record. The first four bytes of a connection may be a word instead, which operators' tools send.
+/// Cuts what a client sends into frames: length (4), record. The first four bytes of a connection
+/// may be a word instead, which operators' tools send.
 ///
-/// Hands on a [ByteBuf] for each frame, which its receiver releases; a [Word]; or [TooLarge].
+/// Hands on a [ByteBuf] for each frame, which its receiver releases; a [FourLetterWord]; or
+/// [OversizedRequest].
 public final class ZooKeeperFrameDecoder extends ByteToMessageDecoder {
 
     /// A client that announces more is not believed.
@@ -27,7 +29,7 @@ public final class ZooKeeperFrameDecoder extends ByteToMessageDecoder {
     /// A request above the limit; its body has been passed over, or will be.
     public record OversizedRequest(int xid, int type, int bytes) {}
 
-    /// @param mostBytes of a frame
+    /// @param maxFrameBytes of a frame
     public ZooKeeperFrameDecoder(int maxFrameBytes) {
         this.maxFrameBytes = maxFrameBytes;
     }

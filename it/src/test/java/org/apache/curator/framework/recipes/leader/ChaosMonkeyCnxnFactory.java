@@ -1,6 +1,6 @@
 package org.apache.curator.framework.recipes.leader;
 
-import io.mainstay.it.zookeeper.suite.NodeConnections;
+import io.mainstay.it.zookeeper.suite.NodeCnxnFactory;
 
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Takes the place of the class with which Curator's tests disturb a server: who creates the first znode below `/mylock` loses the connection before the answer, and for six
 /// seconds nobody may ask for anything. Here it stands between the clients and a node. Named as that class, and before it on the class path.
-public final class ChaosMonkeyCnxnFactory extends NodeConnections {
+public final class ChaosMonkeyCnxnFactory extends NodeCnxnFactory {
 
     public static final String CHAOS_ZNODE = "/mylock";
     public static final String CHAOS_ZNODE_PREFIX = CHAOS_ZNODE + "/";
@@ -68,8 +68,8 @@ public final class ChaosMonkeyCnxnFactory extends NodeConnections {
                 Socket client = front.accept();
                 Socket node = new Socket(InetAddress.getLoopbackAddress(), nodePort());
                 Link link = new Link(client, node);
-                Thread.ofVirtual().start(() -> link.run(link::requests));
-                Thread.ofVirtual().start(() -> link.run(link::answers));
+                Thread.ofVirtual().start(() -> link.run(link::forwardRequests));
+                Thread.ofVirtual().start(() -> link.run(link::forwardResponses));
             }
         } catch (IOException closed) {
             // The test is over.
@@ -86,18 +86,18 @@ public final class ChaosMonkeyCnxnFactory extends NodeConnections {
         private final Socket node;
 
         /// Of the request whose answer nobody gets; 0: there is none.
-        private volatile int unheard;
+        private volatile int droppedXid;
 
         Link(Socket client, Socket node) {
             this.client = client;
             this.node = node;
         }
 
-        interface Way {
+        interface Direction {
             void go() throws IOException;
         }
 
-        void run(Way way) {
+        void run(Direction way) {
             try (client;
                     node) {
                 way.go();
@@ -106,7 +106,7 @@ public final class ChaosMonkeyCnxnFactory extends NodeConnections {
             }
         }
 
-        void requests() throws IOException {
+        void forwardRequests() throws IOException {
             DataInputStream in =
                     new DataInputStream(new BufferedInputStream(client.getInputStream()));
             pass(frame(in), node.getOutputStream());
@@ -120,22 +120,22 @@ public final class ChaosMonkeyCnxnFactory extends NodeConnections {
                 if ((type == OpCode.create || type == OpCode.create2)
                         && path(request).startsWith(CHAOS_ZNODE_PREFIX)
                         && disturbedAt.compareAndSet(NEVER, System.nanoTime())) {
-                    unheard = xid;
+                    droppedXid = xid;
                 }
                 pass(request, node.getOutputStream());
             }
         }
 
-        void answers() throws IOException {
+        void forwardResponses() throws IOException {
             DataInputStream in =
                     new DataInputStream(new BufferedInputStream(node.getInputStream()));
             pass(frame(in), client.getOutputStream());
             while (true) {
-                ByteBuffer answer = frame(in);
-                if (unheard != 0 && answer.getInt(Integer.BYTES) == unheard) {
+                ByteBuffer response = frame(in);
+                if (droppedXid != 0 && response.getInt(Integer.BYTES) == droppedXid) {
                     return;
                 }
-                pass(answer, client.getOutputStream());
+                pass(response, client.getOutputStream());
             }
         }
 

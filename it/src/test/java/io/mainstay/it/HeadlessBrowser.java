@@ -1,0 +1,232 @@
+package io.mainstay.it;
+
+import io.mainstay.testkit.Conditions;
+
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Assumptions;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Dimension;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.logging.LogType;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Debian's Chromium without a window, driven through its `chromedriver`. Nothing is downloaded: both are found on the `PATH` or the test
+/// is skipped, or fails where `MAINSTAY_CI` is `true`, as a check that checks nothing is none.
+public final class HeadlessBrowser implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final ChromeDriver driver;
+
+    private HeadlessBrowser(ChromeDriver driver) {
+        this.driver = driver;
+    }
+
+    public static HeadlessBrowser open() {
+        Optional<Path> chromium = findExecutable("chromium");
+        Optional<Path> chromedriver = findExecutable("chromedriver");
+        if (chromium.isEmpty() || chromedriver.isEmpty()) {
+            String message =
+                    "the console was not tested in a browser: install the packages chromium and chromium-driver";
+            if ("true".equals(System.getenv("MAINSTAY_CI"))) {
+                Assertions.fail(message);
+            }
+            System.out.println("Skipped: " + message);
+            Assumptions.abort(message);
+        }
+        ChromeOptions options = new ChromeOptions();
+        options.setBinary(chromium.orElseThrow().toString());
+        options.addArguments(
+                "--headless=new",
+                "--no-sandbox",
+                "--disable-dev-shm-usage",
+                "--disable-background-networking",
+                "--disable-component-update",
+                "--disable-extensions",
+                "--disable-gpu",
+                "--force-prefers-reduced-motion",
+                "--no-first-run",
+                "--window-size=1440,900");
+        options.setCapability("goog:loggingPrefs", Map.of(LogType.BROWSER, "ALL"));
+        ChromeDriverService service =
+                new ChromeDriverService.Builder()
+                        .usingDriverExecutable(chromedriver.orElseThrow().toFile())
+                        .usingAnyFreePort()
+                        .build();
+        return new HeadlessBrowser(new ChromeDriver(service, options));
+    }
+
+    private static Optional<Path> findExecutable(String name) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .map(directory -> Path.of(directory, name))
+                .filter(Files::isExecutable)
+                .findFirst();
+    }
+
+    public void navigate(String url) {
+        driver.get(url);
+    }
+
+    /// Waits until the page shows this text somewhere.
+    public void awaitText(String text) {
+        awaitText("body", text);
+    }
+
+    /// Waits until an element shows this text.
+    public void awaitText(String selector, String text) {
+        Conditions.await(
+                selector + " with '" + text + "'",
+                TIMEOUT,
+                () -> texts(selector).stream().anyMatch(shown -> shown.contains(text)));
+    }
+
+    /// Waits until no element shows this text any more.
+    public void awaitNoText(String selector, String text) {
+        Conditions.await(
+                selector + " without '" + text + "'",
+                TIMEOUT,
+                () -> texts(selector).stream().noneMatch(shown -> shown.contains(text)));
+    }
+
+    /// What the elements show, read in one step: the page may change at any time.
+    @SuppressWarnings("unchecked")
+    List<String> texts(String selector) {
+        return (List<String>)
+                script(
+                        "return [...document.querySelectorAll(arguments[0])].map((e) => e.innerText)",
+                        selector);
+    }
+
+    Object script(String script, Object... arguments) {
+        return driver.executeScript(script, arguments);
+    }
+
+    /// Clicks the link or button with this text, when there is one.
+    public void click(String text) {
+        Conditions.await("a link or button '" + text + "'", TIMEOUT, () -> tryClick(text));
+    }
+
+    /// Clicks the button that is called so for who does not see it: others may show the same text.
+    public void clickByLabel(String label) {
+        Conditions.await(
+                "a button called '" + label + "'",
+                TIMEOUT,
+                () -> tryClick(label, button -> label.equals(labelWithoutBidiMarks(button))));
+    }
+
+    /// Names that people chose stand between marks of their direction.
+    private static String labelWithoutBidiMarks(WebElement button) {
+        String label = button.getDomAttribute("aria-label");
+        return label == null ? "" : label.replaceAll("[\u2068\u2069]", "");
+    }
+
+    private boolean tryClick(String text) {
+        return tryClick(text, each -> each.getText().equals(text));
+    }
+
+    /// Returns the links and buttons whose text or label may equal `text`.
+    ///
+    /// One script selects them, because each check of an element is a WebDriver round trip.
+    @SuppressWarnings("unchecked")
+    private List<WebElement> candidates(String text) {
+        return (List<WebElement>)
+                script(
+                        """
+                        const plain = (s) => (s ?? '').replace(/[\\s\\p{Cf}]/gu, '').toLowerCase();
+                        return [...document.querySelectorAll('a, button')].filter((e) =>
+                            [e.innerText, e.textContent, e.getAttribute('aria-label')]
+                                .some((s) => plain(s).includes(plain(arguments[0]))));
+                        """,
+                        text);
+    }
+
+    private boolean tryClick(String text, Predicate<WebElement> wanted) {
+        try {
+            for (WebElement each : candidates(text)) {
+                if (wanted.test(each)) {
+                    each.click();
+                    return true;
+                }
+            }
+        } catch (StaleElementReferenceException changed) {
+            // The page went on meanwhile: look again.
+        }
+        return false;
+    }
+
+    void choose(String selector, String value) {
+        Conditions.await(
+                "the choice '" + value + "' of " + selector,
+                TIMEOUT,
+                () -> {
+                    // An option whose text is its value has no attribute for it.
+                    driver.findElements(By.cssSelector(selector + " option")).stream()
+                            .filter(option -> value.equals(option.getDomProperty("value")))
+                            .findFirst()
+                            .orElseThrow()
+                            .click();
+                    return true;
+                });
+    }
+
+    /// Types into the empty field of a form with this name.
+    void fill(String name, String text) {
+        Conditions.await(
+                "a field '" + name + "'",
+                TIMEOUT,
+                () -> {
+                    WebElement field = driver.findElement(By.name(name));
+                    field.clear();
+                    field.sendKeys(text);
+                    return true;
+                });
+    }
+
+    /// Chooses a file for the field of a form with this name.
+    void upload(String name, Path file) {
+        driver.findElement(By.name(name)).sendKeys(file.toString());
+    }
+
+    /// Types where the focus is.
+    void type(CharSequence... keys) {
+        driver.switchTo().activeElement().sendKeys(keys);
+    }
+
+    void press(Keys key) {
+        type(key);
+    }
+
+    /// Makes the window so wide.
+    public void resizeWidth(int pixels) {
+        driver.manage().window().setSize(new Dimension(pixels, 900));
+    }
+
+    /// What the browser itself complained about since the last call: errors of scripts, refusals by the content security policy.
+    public List<String> errors() {
+        List<String> complaints = new ArrayList<>();
+        for (LogEntry entry : driver.manage().logs().get(LogType.BROWSER)) {
+            complaints.add(entry.getLevel() + " " + entry.getMessage());
+        }
+        return complaints;
+    }
+
+    @Override
+    public void close() {
+        driver.quit();
+    }
+}

@@ -1,0 +1,54 @@
+package io.mainstay.it.amqp;
+
+import com.rabbitmq.client.impl.CredentialsProvider;
+import com.rabbitmq.client.impl.CredentialsRefreshService;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+
+/// A password that the client tells anew on an open connection (`connection.update-secret`) when a test says so; otherwise a clock of the client does.
+final class ManualCredentialsRefresher implements CredentialsProvider, CredentialsRefreshService {
+    private final String user;
+    private volatile String password;
+    private volatile Callable<Boolean> sendUpdate = () -> false;
+
+    ManualCredentialsRefresher(String user, String password) {
+        this.user = user;
+        this.password = password;
+    }
+
+    /// Returns when the broker has answered, whatever it said.
+    void update(String fresh) throws Exception {
+        password = fresh;
+        sendUpdate.call();
+    }
+
+    @Override
+    public String getUsername() {
+        return user;
+    }
+
+    @Override
+    public String getPassword() {
+        return password;
+    }
+
+    @Override
+    public Duration getTimeBeforeExpiration() {
+        return Duration.ofHours(1);
+    }
+
+    @Override
+    public String register(CredentialsProvider provider, Callable<Boolean> refresh) {
+        sendUpdate = refresh;
+        return user;
+    }
+
+    @Override
+    public void unregister(CredentialsProvider provider, String registration) {}
+
+    @Override
+    public boolean isApproachingExpiration(Duration left) {
+        return false;
+    }
+}

@@ -1,0 +1,130 @@
+package io.mainstay.it.amqp.differential;
+
+import com.rabbitmq.client.Connection;
+
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.ReservedPorts;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// A real RabbitMQ in a process of its own, the one of Debian's package or that of [#PROGRAM], or one that runs already and that [#ADDRESS] names.
+final class ReferenceRabbitMq implements AutoCloseable {
+
+    /// System property with the port on loopback of a RabbitMQ that runs already.
+    private static final String ADDRESS = "mainstay.it.rabbitmq-port";
+
+    /// As above with the port of its management API.
+    private static final String API = "mainstay.it.rabbitmq-api-port";
+
+    /// The environment variable `RABBITMQ_PROGRAM` names another `rabbitmq-server`, whose Erlang is beside it or on the path.
+    private static final Path PROGRAM =
+            Path.of(
+                    System.getenv()
+                            .getOrDefault(
+                                    "RABBITMQ_PROGRAM", "/usr/lib/rabbitmq/bin/rabbitmq-server"));
+
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
+
+    private final BrokerEndpoint peer;
+    private final @Nullable Process process;
+
+    /// What a process of RabbitMQ's Erlang is told.
+    private final Map<String, String> environment;
+
+    private ReferenceRabbitMq(
+            int port, int apiPort, @Nullable Process process, Map<String, String> environment) {
+        this.peer = BrokerEndpoint.on(port, "http://127.0.0.1:" + apiPort + "/api/");
+        this.process = process;
+        this.environment = environment;
+    }
+
+    static boolean isAvailable() {
+        return Files.isExecutable(PROGRAM) || Integer.getInteger(ADDRESS, 0) != 0;
+    }
+
+    static ReferenceRabbitMq start(Path home) throws IOException {
+        int running = Integer.getInteger(ADDRESS, 0);
+        if (running != 0) {
+            return new ReferenceRabbitMq(running, Integer.getInteger(API, 0), null, Map.of());
+        }
+        int port = ReservedPorts.reserve();
+        int apiPort = ReservedPorts.reserve();
+        Files.createDirectories(home);
+        Path config = home.resolve("rabbitmq.conf");
+        Files.write(
+                config,
+                List.of(
+                        "listeners.tcp.1 = 127.0.0.1:" + port,
+                        "management.tcp.ip = 127.0.0.1",
+                        "management.tcp.port = " + apiPort,
+                        "log.console = true"));
+        Path plugins = home.resolve("plugins");
+        Files.writeString(plugins, "[rabbitmq_consistent_hash_exchange,rabbitmq_management].");
+        Map<String, String> environment = new HashMap<>();
+        environment.put("PATH", PROGRAM.getParent() + ":" + System.getenv("PATH"));
+        environment.put("HOME", home.toString());
+        environment.put("RABBITMQ_NODENAME", "differential-" + port + "@localhost");
+        environment.put("RABBITMQ_NODE_PORT", Integer.toString(port));
+        environment.put("RABBITMQ_DIST_PORT", Integer.toString(ReservedPorts.reserve()));
+        environment.put("RABBITMQ_MNESIA_BASE", home.resolve("data").toString());
+        environment.put("RABBITMQ_LOG_BASE", home.resolve("logs").toString());
+        environment.put("RABBITMQ_CONFIG_FILE", config.toString());
+        environment.put("RABBITMQ_ENABLED_PLUGINS_FILE", plugins.toString());
+        // One scheduler: what one process sends before another one it also is received before it.
+        environment.put(
+                "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS",
+                "+S 1:1 -kernel inet_dist_use_interface {127,0,0,1}");
+        // A port mapper of its own, which goes with it.
+        environment.put("ERL_EPMD_ADDRESS", "127.0.0.1");
+        environment.put("ERL_EPMD_PORT", Integer.toString(ReservedPorts.reserve()));
+        ProcessBuilder builder =
+                new ProcessBuilder(PROGRAM.toString())
+                        .redirectErrorStream(true)
+                        .redirectOutput(home.resolve("log").toFile());
+        builder.environment().putAll(environment);
+        ReferenceRabbitMq started = new ReferenceRabbitMq(port, apiPort, builder.start(), environment);
+        try {
+            Conditions.await("RabbitMQ", START_TIMEOUT, started::isReady);
+            return started;
+        } catch (AssertionError late) {
+            started.close();
+            throw new IllegalStateException(Files.readString(home.resolve("log")), late);
+        }
+    }
+
+    private boolean isReady() {
+        try (Connection connection = peer.factory().newConnection()) {
+            return connection.isOpen() && peer.call("GET", "overview", "") == 200;
+        } catch (Exception notYet) {
+            return false;
+        }
+    }
+
+    BrokerEndpoint peer() {
+        return peer;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (process != null) {
+            List<ProcessHandle> below = process.descendants().toList();
+            below.forEach(ProcessHandle::destroy);
+            process.destroy();
+            below.forEach(handle -> handle.onExit().join());
+            ProcessBuilder end =
+                    new ProcessBuilder("/bin/sh", "-c", "epmd -kill")
+                            .redirectErrorStream(true)
+                            .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+            end.environment().putAll(environment);
+            end.start().onExit().join();
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.mainstay.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.NodeProcess;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Three machines with the same configuration are switched on at once, as a StatefulSet does it: they are one cluster, and stay one whoever loses its disk.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class ConcurrentBootstrapTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Pattern CLUSTER = Pattern.compile("\"cluster\"\\s*:\\s*\"([^\"]+)\"");
+    private static final Pattern NODE = Pattern.compile("\"node\"\\s*:\\s*(\\d+)");
+    private static final Pattern VOTERS = Pattern.compile("\"voters\"\\s*:\\s*\\[([^\\]]*)\\]");
+    private static final int LEASE_SECONDS = 60;
+
+    @TempDir Path directory;
+
+    private final List<String> addresses =
+            IntStream.range(0, 3).mapToObj(i -> "127.0.0.1:" + ReservedPorts.reserve()).toList();
+    private final List<NodeProcess> nodes = new ArrayList<>();
+
+    @AfterEach
+    void tearDown() {
+        nodes.forEach(NodeProcess::close);
+    }
+
+    private NodeProcess start(int number) {
+        return NodeProcess.start(
+                directory.resolve("" + number),
+                "node.id=node-" + number,
+                "cluster.nodes=" + String.join(",", addresses),
+                "cluster.secret=only-these-three-nodes-know-it",
+                "cluster.address=" + addresses.get(number));
+    }
+
+    /// The nodes that each of them knows, with the id of their cluster.
+    private Set<String> clusterViews() throws IOException, InterruptedException {
+        Set<String> pictures = new HashSet<>();
+        for (NodeProcess node : nodes) {
+            String body = TestHttp.get(node.httpUrl() + "/api/v1/cluster").body();
+            Matcher cluster = CLUSTER.matcher(body);
+            assertThat(cluster.find()).as(body).isTrue();
+            Matcher each = NODE.matcher(body);
+            List<String> numbers = new ArrayList<>();
+            while (each.find()) {
+                numbers.add(each.group(1));
+            }
+            pictures.add(cluster.group(1) + " has " + numbers);
+        }
+        return pictures;
+    }
+
+    /// A raft group in which only two of them vote would be lost with one.
+    private void awaitVoters() {
+        Conditions.await(
+                "three voters in everything that is copied",
+                TIMEOUT,
+                () -> {
+                    String body = TestHttp.get(nodes.get(1).httpUrl() + "/api/v1/cluster").body();
+                    Matcher group = VOTERS.matcher(body);
+                    Set<Integer> voters = new HashSet<>();
+                    while (group.find()) {
+                        voters.add(group.group(1).split(",").length);
+                    }
+                    return voters.equals(Set.of(3));
+                });
+    }
+
+    private static void awaitRegistered(NodeProcess node, String id) {
+        Conditions.await(id, TIMEOUT, () -> TestHttp.get(node.eurekaUrl() + "apps/").body().contains(id));
+    }
+
+    private static void empty(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    @Test
+    void nodesStayOneClusterWhicheverLosesItsDisk() throws Exception {
+        List<CompletableFuture<NodeProcess>> starts =
+                IntStream.range(0, 3)
+                        .mapToObj(
+                                i ->
+                                        CompletableFuture.supplyAsync(
+                                                () -> start(i),
+                                                task -> Thread.ofPlatform().start(task)))
+                        .toList();
+        for (CompletableFuture<NodeProcess> started : starts) {
+            nodes.add(started.get());
+        }
+        assertThat(clusterViews()).hasSize(1);
+        awaitVoters();
+        try (HeartbeatingClient client =
+                new HeartbeatingClient("ORDERS", "before", LEASE_SECONDS, nodes, 2)) {
+            awaitRegistered(nodes.getFirst(), client.id());
+            wipeBootstrapNode(client);
+            assertThat(client.violations()).isEmpty();
+        }
+    }
+
+    private void wipeBootstrapNode(HeartbeatingClient client) throws IOException {
+        int founder = addresses.indexOf(addresses.stream().sorted().toList().getFirst());
+        NodeProcess lost = nodes.get(founder);
+        lost.kill();
+        empty(directory.resolve(founder + "/data"));
+        lost.restart();
+        awaitRegistered(lost, client.id());
+        Conditions.await(
+                "the same cluster with the new node in the place of the old one",
+                TIMEOUT,
+                () -> clusterViews().size() == 1 && clusterViews().toString().contains("[2, 3, 4]"));
+    }
+}

@@ -1,0 +1,79 @@
+package io.mainstay.it.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/// What goes wrong with a cluster over time, and what its clients notice of it.
+final class FaultTimeline implements AutoCloseable {
+
+    private static final long SAMPLE_MS = 10;
+    private static final long STALL_MS = 100;
+
+    /// A fault from its beginning until all nodes are whole again, in milliseconds since the timeline began.
+    record FaultEvent(String description, long fromMs, long toMs) {}
+
+    @FunctionalInterface
+    interface Step {
+        void run() throws Exception;
+    }
+
+    private final long begin = System.nanoTime();
+    private final List<ProgressTracker> lanes = new ArrayList<>();
+    private final List<FaultEvent> faults = new CopyOnWriteArrayList<>();
+    private final Thread sampler;
+    private volatile boolean stopped;
+    private long samples;
+
+    FaultTimeline(List<ProgressTracker> lanes) {
+        this.lanes.addAll(lanes);
+        // Whoever looks late sees gaps that are none.
+        this.lanes.add(new ProgressTracker("this machine stands still", STALL_MS, () -> samples));
+        this.sampler = Thread.ofPlatform().name("timeline").start(this::sample);
+    }
+
+    long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+    }
+
+    private void sample() {
+        while (!stopped) {
+            samples++;
+            long now = nowMs();
+            lanes.forEach(lane -> lane.sample(now));
+            try {
+                Thread.sleep(SAMPLE_MS);
+            } catch (InterruptedException end) {
+                break;
+            }
+        }
+        long end = nowMs();
+        lanes.forEach(lane -> lane.finish(end));
+    }
+
+    /// Notes when it begins and ends, also if it fails.
+    void during(String what, Step step) throws Exception {
+        long from = nowMs();
+        try {
+            step.run();
+        } finally {
+            faults.add(new FaultEvent(what, from, nowMs()));
+        }
+    }
+
+    List<FaultEvent> faults() {
+        return List.copyOf(faults);
+    }
+
+    /// Complete after [#close].
+    List<ProgressTracker> lanes() {
+        return List.copyOf(lanes);
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        stopped = true;
+        sampler.join();
+    }
+}

@@ -1,0 +1,151 @@
+package io.mainstay.it.cluster;
+
+import com.netflix.appinfo.ApplicationInfoManager;
+import com.netflix.appinfo.InstanceInfo.InstanceStatus;
+import com.netflix.appinfo.MyDataCenterInstanceConfig;
+import com.netflix.appinfo.providers.EurekaConfigBasedInstanceInfoProvider;
+import com.netflix.discovery.CacheRefreshedEvent;
+import com.netflix.discovery.DefaultEurekaClientConfig;
+import com.netflix.discovery.DiscoveryClient;
+import com.netflix.discovery.shared.transport.jersey3.Jersey3TransportClientFactories;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/// Netflix's Eureka client as it is published, with all nodes in its list.
+final class NetflixEurekaClient implements HealthyRegistryClient {
+
+    private static final int TIMEOUT_SECONDS = 2;
+
+    private final String id;
+    private final DiscoveryClient client;
+    private final Set<String> residents;
+    private final Set<String> seen = new HashSet<>();
+    private final Queue<String> violations = new ConcurrentLinkedQueue<>();
+
+    /// @param residents ids of instances that stay, once it has seen them
+    NetflixEurekaClient(String id, List<String> urls, int leaseSeconds, Set<String> residents) {
+        this.id = id;
+        this.residents = Set.copyOf(residents);
+        Instance instance = new Instance(id, leaseSeconds);
+        ApplicationInfoManager manager =
+                new ApplicationInfoManager(
+                        instance, new EurekaConfigBasedInstanceInfoProvider(instance).get());
+        client =
+                new DiscoveryClient(
+                        manager, new Client(urls), Jersey3TransportClientFactories.getInstance());
+        client.registerEventListener(
+                event -> {
+                    if (event instanceof CacheRefreshedEvent) {
+                        onFetch();
+                    }
+                });
+        manager.setInstanceStatus(InstanceStatus.UP);
+    }
+
+    private static final class Instance extends MyDataCenterInstanceConfig {
+        private final String id;
+        private final int leaseSeconds;
+
+        Instance(String id, int leaseSeconds) {
+            this.id = id;
+            this.leaseSeconds = leaseSeconds;
+        }
+
+        @Override
+        public String getInstanceId() {
+            return id;
+        }
+
+        @Override
+        public String getAppname() {
+            return "netflix";
+        }
+
+        @Override
+        public String getHostName(boolean refresh) {
+            return "127.0.0.1";
+        }
+
+        @Override
+        public String getIpAddress() {
+            return "127.0.0.1";
+        }
+
+        @Override
+        public int getLeaseRenewalIntervalInSeconds() {
+            return 1;
+        }
+
+        @Override
+        public int getLeaseExpirationDurationInSeconds() {
+            return leaseSeconds;
+        }
+    }
+
+    private static final class Client extends DefaultEurekaClientConfig {
+        private final List<String> urls;
+
+        Client(List<String> urls) {
+            this.urls = List.copyOf(urls);
+        }
+
+        @Override
+        public List<String> getEurekaServerServiceUrls(String zone) {
+            return urls;
+        }
+
+        @Override
+        public int getRegistryFetchIntervalSeconds() {
+            return 1;
+        }
+
+        @Override
+        public int getInitialInstanceInfoReplicationIntervalSeconds() {
+            return 1;
+        }
+
+        @Override
+        public int getEurekaServerReadTimeoutSeconds() {
+            return TIMEOUT_SECONDS;
+        }
+
+        @Override
+        public int getEurekaServerConnectTimeoutSeconds() {
+            return TIMEOUT_SECONDS;
+        }
+    }
+
+    /// The client's thread that fetches.
+    private void onFetch() {
+        Set<String> now = new HashSet<>();
+        client.getApplications()
+                .getRegisteredApplications()
+                .forEach(app -> app.getInstances().forEach(one -> now.add(one.getInstanceId())));
+        for (String resident : residents) {
+            if (now.contains(resident)) {
+                seen.add(resident);
+            } else if (seen.remove(resident)) {
+                violations.add(id + " saw " + resident + " go");
+            }
+        }
+    }
+
+    @Override
+    public String id() {
+        return id;
+    }
+
+    @Override
+    public List<String> violations() {
+        return List.copyOf(violations);
+    }
+
+    @Override
+    public void close() {
+        client.shutdown();
+    }
+}

@@ -1,0 +1,63 @@
+package io.mainstay.it.cluster;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.MessageProperties;
+
+import io.mainstay.testkit.Conditions;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/// Messages that wait in many queues, so that a copy of all takes a while.
+final class QueueBacklog implements AutoCloseable {
+
+    private static final int QUEUES = 24;
+    private static final int MESSAGES = 32;
+    private static final int BYTES = 64 << 10;
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+
+    private final Connection connection;
+    private final Channel channel;
+
+    /// Returns when all of them are confirmed.
+    QueueBacklog(int port) throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(port);
+        factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
+        factory.setChannelRpcTimeout((int) TIMEOUT.toMillis());
+        factory.setAutomaticRecoveryEnabled(false);
+        connection = factory.newConnection();
+        channel = connection.createChannel();
+        channel.confirmSelect();
+        byte[] body = new byte[BYTES];
+        for (int queue = 0; queue < QUEUES; queue++) {
+            channel.queueDeclare(name(queue), true, false, false, null);
+            for (int message = 0; message < MESSAGES; message++) {
+                channel.basicPublish(
+                        "", name(queue), MessageProperties.MINIMAL_PERSISTENT_BASIC, body);
+            }
+            channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
+        }
+    }
+
+    private static String name(int queue) {
+        return "ballast-" + queue;
+    }
+
+    /// Nothing of it is lost.
+    void awaitAllMessages() {
+        for (int queue = 0; queue < QUEUES; queue++) {
+            String name = name(queue);
+            Conditions.await(
+                    "all messages of " + name, TIMEOUT, () -> channel.messageCount(name) == MESSAGES);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        connection.abort(1_000);
+    }
+}

@@ -1,0 +1,193 @@
+package io.mainstay.it.cluster;
+
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.JoinSettings;
+import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.network.TestHost;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A node that two others have joined as people do it, each a process of its own.
+public final class ThreeNodeCluster implements AutoCloseable {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Pattern VOTERS = Pattern.compile("\"voters\"\\s*:\\s*\\[([^\\]]*)\\]");
+
+    private static final Pattern HEALTHY = Pattern.compile("\"state\"\\s*:\\s*\"HEALTHY\"");
+
+    /// Of a queue: a node by its name.
+    private static final Pattern LEADER = Pattern.compile("\"leader\"\\s*:\\s*\"(\\w+)\"");
+
+    private static final List<String> NAMES = List.of("one", "two", "three");
+
+    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final String classpath;
+    private final Path home;
+    private final String[] settings;
+
+    /// Where the others join.
+    private final String address;
+
+    /// Returns when all nodes vote in everything that is copied.
+    ///
+    /// @param settings of each node, `key=value`
+    public ThreeNodeCluster(Path home, String... settings) throws Exception {
+        this(home, List.of(TestHost.local(), TestHost.local(), TestHost.local()), settings);
+    }
+
+    /// As the other, each node on a host of its own.
+    ThreeNodeCluster(Path home, List<TestHost> hosts, String... settings) throws Exception {
+        this(JavaProcess.sameClasspath(), home, hosts, settings);
+    }
+
+    /// @param classpath of the program that they run
+    ThreeNodeCluster(String classpath, Path home, List<TestHost> hosts, String... settings) throws Exception {
+        this.classpath = classpath;
+        this.home = home;
+        this.settings = settings;
+        this.address = hosts.getFirst().peerAddress();
+        start(NAMES.getFirst(), hosts.getFirst());
+        join(NAMES.get(1), hosts.get(1));
+        join(NAMES.get(2), hosts.get(2));
+        awaitVoters();
+    }
+
+    /// Starts one more node in the folder of that name.
+    NodeProcess join(String name, String... more) throws IOException, InterruptedException {
+        return join(name, TestHost.local(), more);
+    }
+
+    private NodeProcess join(String name, TestHost host, String... more)
+            throws IOException, InterruptedException {
+        return start(name, host, with(more, JoinSettings.request(nodes.getFirst(), address)));
+    }
+
+    /// Of a node that runs another program; ours gets it by itself.
+    private static List<String> withQuickStart(List<String> flags) {
+        List<String> all = new ArrayList<>(flags);
+        all.add(NodeProcess.C1_ONLY_FLAG);
+        return all;
+    }
+
+    private NodeProcess start(String name, TestHost host, String... more) {
+        String[] all =
+                with(
+                        with(settings, more),
+                        "node.id=" + name,
+                        "bind=" + host.address(),
+                        "cluster.address=" + host.peerAddress());
+        nodes.add(
+                classpath.equals(JavaProcess.sameClasspath())
+                        ? NodeProcess.start(host.java(), host.flags(), home.resolve(name), all)
+                        : NodeProcess.start(
+                                host.java(),
+                                withQuickStart(host.flags()),
+                                classpath,
+                                home.resolve(name),
+                                all));
+        return nodes.getLast();
+    }
+
+    private static String[] with(String[] settings, String... more) {
+        String[] all = Arrays.copyOf(settings, settings.length + more.length);
+        System.arraycopy(more, 0, all, settings.length, more.length);
+        return all;
+    }
+
+    /// The node of that name is none of the cluster any more.
+    void awaitRemoved(String name) {
+        Conditions.await(
+                "the end of " + name,
+                TIMEOUT,
+                () ->
+                        !TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster")
+                                .body()
+                                .replaceAll("\\s", "")
+                                .contains("\"name\":\"" + name + "\""));
+    }
+
+    void awaitVoters() {
+        Conditions.await("three voters everywhere", TIMEOUT, this::allVote);
+    }
+
+    private boolean allVote() throws Exception {
+        Matcher groups =
+                VOTERS.matcher(TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body());
+        int three = 0;
+        while (groups.find()) {
+            three += groups.group(1).split(",").length == 3 ? 1 : 0;
+        }
+        // The registry's eight and the one for all, and eight with queues.
+        return three >= (List.of(settings).contains("cluster.replicas=false") ? 9 : 17);
+    }
+
+    /// The node that leads a durable queue.
+    NodeProcess leader(String queue) {
+        String name =
+                Conditions.awaitValue(
+                        "who leads " + queue,
+                        TIMEOUT,
+                        () ->
+                                getFromAnyNode("/api/v1/messaging/queues/" + queue)
+                                        .map(LEADER::matcher)
+                                        .filter(Matcher::find)
+                                        .map(found -> found.group(1))
+                                        .orElse(null));
+        return nodes.get(NAMES.indexOf(name));
+    }
+
+    /// All nodes are there, and have what the others have.
+    public void awaitHealth() {
+        Conditions.await(
+                "a cluster of which any node may be lost",
+                TIMEOUT,
+                () ->
+                        getFromAnyNode("/api/v1/cluster")
+                                .filter(body -> HEALTHY.matcher(body).find())
+                                .isPresent());
+    }
+
+    /// What the first node that answers says.
+    private Optional<String> getFromAnyNode(String path) throws InterruptedException {
+        for (NodeProcess node : nodes) {
+            try {
+                TestHttp.Response response = TestHttp.get(node.httpUrl() + path);
+                if (response.status() == 200) {
+                    return Optional.of(response.body());
+                }
+            } catch (IOException away) {
+                // The next one, then.
+            }
+        }
+        return Optional.empty();
+    }
+
+    public List<NodeProcess> nodes() {
+        return nodes;
+    }
+
+    /// As users write them into one line, this one first.
+    String eurekaUrls(int first) {
+        List<String> urls = new ArrayList<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            urls.add(nodes.get((first + i) % nodes.size()).eurekaUrl());
+        }
+        return String.join(",", urls);
+    }
+
+    @Override
+    public void close() {
+        // An orderly stop would hand over each leadership, and the last node has no successor.
+        nodes.forEach(NodeProcess::kill);
+    }
+}

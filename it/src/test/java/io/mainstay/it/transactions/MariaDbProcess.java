@@ -1,0 +1,99 @@
+package io.mainstay.it.transactions;
+
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.ReservedPorts;
+
+import org.junit.jupiter.api.Assumptions;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A MariaDB of the machine's packages with a folder and a port of its own, in which everybody may do everything.
+final class MariaDbProcess implements SeataShop.Database {
+
+    private static final Path PROGRAM = Path.of("/usr/sbin/mariadbd");
+
+    private final Process server;
+    private final int port;
+
+    private MariaDbProcess(Process server, int port) {
+        this.server = server;
+        this.port = port;
+    }
+
+    /// Skips the test where there is none, but not in CI.
+    static MariaDbProcess start(Path directory) throws IOException {
+        Assumptions.assumeTrue(
+                Files.exists(PROGRAM) || System.getenv("MAINSTAY_CI") != null,
+                "there is no " + PROGRAM);
+        Files.createDirectories(directory.resolve("data"));
+        for (Path each : List.of(directory.getParent(), directory, directory.resolve("data"))) {
+            Files.setPosixFilePermissions(each, PosixFilePermissions.fromString("rwxrwxrwx"));
+        }
+        int port = ReservedPorts.reserve();
+        List<String> command = new ArrayList<>();
+        if (System.getProperty("user.name").equals("root")) {
+            // It refuses to run as root.
+            command.addAll(
+                    List.of(
+                            "setpriv",
+                            "--reuid",
+                            "nobody",
+                            "--regid",
+                            "nogroup",
+                            "--clear-groups"));
+        }
+        command.addAll(
+                List.of(
+                        PROGRAM.toString(),
+                        "--no-defaults",
+                        "--datadir=" + directory.resolve("data"),
+                        "--port=" + port,
+                        "--bind-address=127.0.0.1",
+                        "--socket=" + directory.resolve("s"),
+                        "--pid-file=" + directory.resolve("pid"),
+                        "--skip-grant-tables"));
+        Process server =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(directory.resolve("log").toFile())
+                        .start();
+        Conditions.await(
+                "MariaDB to listen",
+                Duration.ofMinutes(1),
+                () -> {
+                    try (Socket probe = new Socket("127.0.0.1", port)) {
+                        return probe.isConnected();
+                    }
+                });
+        return new MariaDbProcess(server, port);
+    }
+
+    @Override
+    public String undoLog() {
+        return """
+        create table undo_log (
+          branch_id bigint not null, xid varchar(128) not null, context varchar(128) not null,
+          rollback_info longblob not null, log_status int not null,
+          log_created datetime(6) not null, log_modified datetime(6) not null,
+          unique key ux_undo_log (xid, branch_id), key ix_log_created (log_created))
+        """;
+    }
+
+    @Override
+    public String url() {
+        return "jdbc:mariadb://127.0.0.1:%d/shop?user=root&createDatabaseIfNotExist=true"
+                .formatted(port);
+    }
+
+    @Override
+    public void close() {
+        server.destroyForcibly();
+    }
+}
