@@ -19,7 +19,7 @@ import java.util.Optional;
 @Command(
         name = "mainstay bench",
         description =
-                "Measures Mainstay beside its peers and beside the least that any program needs.",
+                "Benchmark Mainstay against comparable products and against minimal baseline servers.",
         mixinStandardHelpOptions = true,
         subcommands = {
             RegistryBench.class,
@@ -43,7 +43,7 @@ public final class Bench {
                 .ifPresent(
                         percent ->
                                 System.out.printf(
-                                        "%nthe machine's host took %d %% of the processor time that was wanted%n",
+                                        "%nCPU steal: the hypervisor took %d %% of the requested CPU time%n",
                                         percent));
         System.exit(code);
     }

@@ -148,7 +148,7 @@ public final class AdminClient {
             }
         } catch (IOException cause) {
             throw new CliException(
-                    ExitCode.CANNOT_CONNECT, server + " closed the stream of events", cause);
+                    ExitCode.CANNOT_CONNECT, server + " closed the event stream", cause);
         }
     }
 
@@ -209,7 +209,7 @@ public final class AdminClient {
                     ExitCode.CANNOT_CONNECT,
                     "cannot connect to "
                             + server
-                            + ": is a node running there? Start one with 'mainstay start', or name another with --server; 'mainstay server list' shows which one you have chosen.",
+                            + ": is a node running there? Start one with 'mainstay start', or select another with --server; 'mainstay server list' shows the default server.",
                     e);
         }
     }
@@ -231,7 +231,7 @@ public final class AdminClient {
         if (authorization != null) {
             if (!authorization.chars().allMatch(c -> c >= ' ' && c < 127)) {
                 throw new CliException(
-                        ExitCode.USAGE, "--token has characters that are in no token");
+                        ExitCode.USAGE, "--token contains invalid characters (allowed: printable ASCII)");
             }
             appendHeader(head, "Authorization", authorization);
         }
@@ -247,20 +247,20 @@ public final class AdminClient {
             case SocketTimeoutException e ->
                     new CliException(
                             ExitCode.TIMEOUT,
-                            server + " did not answer within " + timeout.toMillis() + " ms",
+                            server + " did not respond within " + timeout.toMillis() + " ms",
                             e);
             case SSLException e ->
                     new CliException(
                             ExitCode.CANNOT_CONNECT,
                             server
-                                    + " cannot be trusted: "
+                                    + " is not trusted: "
                                     + e.getMessage()
-                                    + ". Give --ca (or MAINSTAY_CA) with the certificate of its CA, and the name that is in its certificate.",
+                                    + ". Pass its CA certificate with --ca (or MAINSTAY_CA), and use a host name that its certificate lists.",
                             e);
             default ->
                     new CliException(
                             ExitCode.CANNOT_CONNECT,
-                            server + " broke the connection: " + cause.getMessage(),
+                            "connection to " + server + " failed: " + cause.getMessage(),
                             cause);
         };
     }
@@ -269,7 +269,7 @@ public final class AdminClient {
         String message = TextTable.text(errorMessage(status, body));
         String hint =
                 status == 401
-                        ? " Give --token (or MAINSTAY_TOKEN), or --user with MAINSTAY_PASSWORD."
+                        ? " Pass --token (or MAINSTAY_TOKEN), or --user with MAINSTAY_PASSWORD."
                         : "";
         return new CliException(ExitCode.ofStatus(status), message + hint);
     }
@@ -287,8 +287,8 @@ public final class AdminClient {
             }
         } catch (CliException notJson) {
             // The status alone then says what there is to say.
-            return server + " answered with status " + status + " and an unreadable body";
+            return server + " responded with status " + status + " and an unreadable body";
         }
-        return server + " answered with status " + status;
+        return server + " responded with status " + status;
     }
 }

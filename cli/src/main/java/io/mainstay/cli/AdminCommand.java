@@ -20,14 +20,14 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
 
     @Option(
             names = {"-o", "--output"},
-            paramLabel = "FORM",
+            paramLabel = "FORMAT",
             defaultValue = "table",
-            description = "Form of the output: ${COMPLETION-CANDIDATES} (default table).")
+            description = "Output format: ${COMPLETION-CANDIDATES} (default table).")
     private OutputFormat format = OutputFormat.TABLE;
 
     @Option(
             names = {"-q", "--quiet"},
-            description = "Prints nothing but errors; the exit code tells.")
+            description = "Prints only errors; the exit code reports the result.")
     private boolean quiet;
 
     @Option(
@@ -115,7 +115,7 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
     private CommandLine commandLine() {
         CommandSpec injected = spec;
         if (injected == null) {
-            throw new IllegalStateException("the command was not made by its command line");
+            throw new IllegalStateException("The command was not created by picocli: no CommandSpec was injected");
         }
         return injected.commandLine();
     }
@@ -161,7 +161,7 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         }
         Console console = System.console();
         if (!yes && console != null && console.isTerminal()) {
-            confirm(false, warning + " Go on?");
+            confirm(false, warning + " Continue?");
         } else if (!quiet && spec != null) {
             spec.commandLine().getErr().println("mainstay: " + warning);
         }
@@ -174,11 +174,11 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         }
         Console console = System.console();
         if (console == null || !console.isTerminal()) {
-            throw new CliException(ExitCode.USAGE, prompt + " Give --yes to say so.");
+            throw new CliException(ExitCode.USAGE, prompt + " Pass --yes to confirm.");
         }
         String response = console.readLine("%s [y/N] ", prompt);
         if (response == null || !response.strip().equalsIgnoreCase("y")) {
-            throw new CliException(ExitCode.FAILED, "nothing was changed");
+            throw new CliException(ExitCode.FAILED, "aborted; nothing was changed");
         }
     }
 }

@@ -73,7 +73,7 @@ final class AdminHttpConnection {
         try {
             return SSLContext.getDefault();
         } catch (java.security.NoSuchAlgorithmException e) {
-            throw new IOException("this Java has no certificates of authorities", e);
+            throw new IOException("this JVM has no default CA certificates", e);
         }
     }
 
@@ -103,7 +103,7 @@ final class AdminHttpConnection {
             socket.getOutputStream().write(request);
         } catch (IOException writeFailure) {
             if (socket.isClosed()) {
-                throw new SocketTimeoutException("the node does not read");
+                throw new SocketTimeoutException("the node is not reading the request");
             }
             // Who refuses a request need not read all of it: the answer may be here.
             try {
@@ -141,7 +141,7 @@ final class AdminHttpConnection {
                 return status;
             }
         }
-        throw new IOException("what answers there speaks no HTTP");
+        throw new IOException("the response is not HTTP");
     }
 
     private HttpResponse readResponseHead() throws IOException {
@@ -164,7 +164,7 @@ final class AdminHttpConnection {
                 default -> {}
             }
         }
-        throw new IOException("the answer has too many headers");
+        throw new IOException("the response has too many headers");
     }
 
     /// The next line without its end.
@@ -172,10 +172,10 @@ final class AdminHttpConnection {
         StringBuilder line = new StringBuilder();
         for (int c = in.read(); c != '\n'; c = in.read()) {
             if (c < 0) {
-                throw new java.io.EOFException("the node stopped in the middle of its answer");
+                throw new java.io.EOFException("the response is truncated");
             }
             if (line.length() == MAX_LINE) {
-                throw new IOException("the answer has a line without end");
+                throw new IOException("a line of the response is too long");
             }
             line.append((char) c);
         }

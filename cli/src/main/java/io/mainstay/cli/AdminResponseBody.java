@@ -61,7 +61,7 @@ final class AdminResponseBody extends InputStream {
         int read = connection.in().read(to, offset, (int) Math.min(length, remaining));
         if (read < 0) {
             if (remaining != UNTIL_CLOSE) {
-                throw new EOFException("the node stopped in the middle of its answer");
+                throw new EOFException("the response is truncated");
             }
             ended = true;
         } else if (remaining != UNTIL_CLOSE) {
@@ -87,7 +87,7 @@ final class AdminResponseBody extends InputStream {
     /// The line break behind a chunk's bytes is no part of them.
     private void endChunk() throws IOException {
         if (chunked && remaining == 0 && !connection.readLine().isEmpty()) {
-            throw new IOException("a part of the answer is longer than it says");
+            throw new IOException("a response chunk is longer than its declared size");
         }
     }
 
@@ -98,9 +98,9 @@ final class AdminResponseBody extends InputStream {
                 return length;
             }
         } catch (NumberFormatException e) {
-            throw new IOException("the answer says that it has '" + digits + "' bytes", e);
+            throw new IOException("the response has an invalid length or status '" + digits + "'", e);
         }
-        throw new IOException("the answer says that it has '" + digits + "' bytes");
+        throw new IOException("the response has an invalid length or status '" + digits + "'");
     }
 
     /// Nothing more is expected from a connection that brings this.

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /// Runs the usual commands on a node that is made for it, and has it serve clients, so that the JVM can keep what both load and do. Belongs to the build: it is not in the help.
-@Command(name = "rehearse", hidden = true, description = "Runs the usual commands once.")
+@Command(name = "rehearse", hidden = true, description = "Runs common commands once to train the AOT cache.")
 final class AotTrainingRun implements Callable<Integer> {
 
     private static final String TOPIC = "rehearsal";
@@ -48,12 +48,12 @@ final class AotTrainingRun implements Callable<Integer> {
                     "locks",
                     "cluster status");
 
-    @Option(names = "--server", required = true, description = "The node.")
+    @Option(names = "--server", required = true, description = "Admin address of the node.")
     private String server = "";
 
     @Option(
             names = "--addresses",
-            description = "What the node wrote when it was ready: its protocols are spoken, too.")
+            description = "The node's ready file. Also sends traffic to the listeners that it lists.")
     private @Nullable Path addresses;
 
     private final PrintWriter discard = new PrintWriter(Writer.nullWriter());

@@ -33,13 +33,13 @@ import java.util.Set;
 @Command(
         name = "backup",
         description =
-                "Writes all that a node has into one file, as it is at one moment, while it serves its clients.",
+                "Writes a point-in-time backup of all data of a node to one file, while the node keeps serving clients.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay backup --server prod",
-            "  mainstay backup --force /backups/mainstay.backup       each night, the last one stays",
+            "  mainstay backup --force /backups/mainstay.backup       nightly; keeps only the latest",
             "",
-            "Messages and hashes of passwords are in it: keep it as safe as the node. 'mainstay restore' makes a data directory of it."
+            "The file contains messages and password hashes: protect it like the node itself. 'mainstay restore' creates a data directory from it."
         })
 public final class BackupCommand extends AdminCommand {
 
@@ -50,17 +50,17 @@ public final class BackupCommand extends AdminCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "Where to (default: node and time, here).")
+            description = "Output file (default: named after the node and the time, in the current directory).")
     private @Nullable Path file;
 
-    @Option(names = "--force", description = "Replaces the file if there is one.")
+    @Option(names = "--force", description = "Overwrites an existing file.")
     private boolean force;
 
     @Override
     protected int run(AdminClient client) {
         Path chosen = file;
         if (chosen != null && Files.isDirectory(chosen)) {
-            throw new CliException(ExitCode.USAGE, chosen + " is a directory: name a file in it");
+            throw new CliException(ExitCode.USAGE, chosen + " is a directory: specify a file in it");
         }
         rejectExisting(chosen);
         Path directory = chosen == null ? Path.of("") : chosen.toAbsolutePath().getParent();
@@ -87,20 +87,20 @@ public final class BackupCommand extends AdminCommand {
                 Files.deleteIfExists(partialFile);
             }
         } catch (IOException | UncheckedIOException e) {
-            throw new CliException(ExitCode.FAILED, "there is no backup: " + failureMessage(e), e);
+            throw new CliException(ExitCode.FAILED, "backup failed: " + failureMessage(e), e);
         }
         return ExitCode.OK;
     }
 
     private static String failureMessage(Exception failure) {
         String message = String.valueOf(failure.getMessage());
-        return failure instanceof SocketException ? "the node broke the connection: " + message : message;
+        return failure instanceof SocketException ? "connection to the node failed: " + message : message;
     }
 
     private void rejectExisting(@Nullable Path path) {
         if (path != null && !force && Files.exists(path)) {
             throw new CliException(
-                    ExitCode.CONFLICT, path + " is there already: --force replaces it");
+                    ExitCode.CONFLICT, path + " already exists: pass --force to overwrite it");
         }
     }
 
@@ -119,7 +119,7 @@ public final class BackupCommand extends AdminCommand {
         try (FileChannel file = FileChannel.open(to, Set.of(StandardOpenOption.WRITE))) {
             OutputStream copy = Channels.newOutputStream(file);
             InputStream buffered = new BufferedInputStream(new TeeInputStream(response, copy), BUFFER_BYTES);
-            BackupFrameReader frames = new BackupFrameReader(buffered, "what the node sent");
+            BackupFrameReader frames = new BackupFrameReader(buffered, "the backup stream from the node");
             BackupHeader head = BackupHeader.decode(frames.next());
             long reportedPosition = 0;
             while (frames.next().type() != BackupFrame.Type.END) {
@@ -151,7 +151,7 @@ public final class BackupCommand extends AdminCommand {
         response.put("version", download.head.version());
         printResult(
                 response,
-                "%s holds %s as it was at %s (%,d KB)."
+                "Wrote %s: backup of %s as of %s (%,d KB)."
                         .formatted(
                                 target,
                                 download.head.node(),

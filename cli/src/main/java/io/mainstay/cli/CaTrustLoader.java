@@ -27,7 +27,7 @@ final class CaTrustLoader {
             throw invalidCaFile(file, e.toString(), e);
         }
         if (certificates.isEmpty()) {
-            throw invalidCaFile(file, "it has no certificate", null);
+            throw invalidCaFile(file, "the file contains no certificate", null);
         }
         try {
             return sslContext(certificates);

@@ -34,7 +34,7 @@ final class ClassVersionUpgrader {
 
     /// Licences ask for such a word.
     private static final String CHANGE_NOTICE =
-            "The build of Mainstay has written the classes of this jar in the format of Java 17, and has changed nothing else.\n";
+            "The Mainstay build converted the classes of this jar to the Java 17 class file format. Nothing else was changed.\n";
 
     private ClassVersionUpgrader() {}
 

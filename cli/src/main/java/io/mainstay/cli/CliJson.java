@@ -26,7 +26,7 @@ public final class CliJson {
 
     /// @throws CliException if `text` is not one JSON value
     public static @Nullable Object parse(String text) {
-        return parse(text, "the answer is not JSON: is this the admin API of a Mainstay node?");
+        return parse(text, "the response is not JSON: is this the admin API of a Mainstay node?");
     }
 
     /// @param errorMessage what is said if `text` is not one JSON value

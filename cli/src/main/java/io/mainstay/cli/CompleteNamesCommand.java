@@ -24,14 +24,14 @@ import java.util.Locale;
 @Command(
         name = "complete-names",
         hidden = true,
-        description = "For completion scripts: names with which a line may go on.",
+        description = "Prints completion candidates for a partial command line. Used by completion scripts.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay complete-names 'mainstay queue show o'"})
 public final class CompleteNamesCommand implements Runnable {
 
     private static final int MAX_CANDIDATES = 500;
 
-    @Parameters(paramLabel = "LINE", description = "What is typed so far.")
+    @Parameters(paramLabel = "LINE", description = "The command line typed so far.")
     private String line = "";
 
     @Option(

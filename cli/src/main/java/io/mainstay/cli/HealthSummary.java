@@ -34,8 +34,8 @@ record HealthSummary(String state, List<Problem> problems) {
                         "NOT_SERVING",
                         List.of(
                                 new Problem(
-                                        "A raft group is out of service",
-                                        "Look into the node's log.")));
+                                        "A raft group is unavailable",
+                                        "Check the node's log.")));
     }
 
     boolean isHealthy() {

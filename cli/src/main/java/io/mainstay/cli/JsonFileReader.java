@@ -26,7 +26,7 @@ public final class JsonFileReader {
         try {
             bytes = piped ? in.readAllBytes() : Files.readAllBytes(file);
         } catch (NoSuchFileException missing) {
-            throw new CliException(ExitCode.USAGE, "there is no file " + name, missing);
+            throw new CliException(ExitCode.USAGE, "file not found: " + name, missing);
         } catch (IOException unreadable) {
             throw new CliException(
                     ExitCode.USAGE, name + " cannot be read: " + unreadable, unreadable);
@@ -42,6 +42,6 @@ public final class JsonFileReader {
                             .formatted(name, hint, notJson.getOriginalMessage()),
                     notJson);
         }
-        throw new CliException(ExitCode.USAGE, name + " is no JSON object: " + hint);
+        throw new CliException(ExitCode.USAGE, name + " is not a JSON object: " + hint);
     }
 }

@@ -19,21 +19,21 @@ public final class ListOptions {
     @Option(
             names = "--limit",
             paramLabel = "N",
-            description = "Rows at most, 1 and up (default: all).")
+            description = "Max number of rows, at least 1 (default: all).")
     private @Nullable Integer limit;
 
-    @Option(names = "--watch", description = "Looks again and again, until Ctrl-C.")
+    @Option(names = "--watch", description = "Refreshes the output until Ctrl-C.")
     private boolean watch;
 
     @Option(
             names = "--every",
             paramLabel = "SECONDS",
-            description = "With --watch: how often, 1 to 3600 (default: 2).")
+            description = "Refresh interval of --watch, 1 to 3600 (default: 2).")
     private int everySeconds = 2;
 
     void validate() {
         if (limit != null && limit < 1) {
-            throw new CliException(ExitCode.USAGE, "--limit is " + limit + ", allowed: 1 and up");
+            throw new CliException(ExitCode.USAGE, "--limit is " + limit + ", allowed: 1 or more");
         }
         if (everySeconds < 1 || everySeconds > 3_600) {
             throw new CliException(

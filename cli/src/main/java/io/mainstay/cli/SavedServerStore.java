@@ -83,7 +83,7 @@ public final class SavedServerStore {
                 throw new CliException(
                         ExitCode.AUTH,
                         file
-                                + " holds tokens, and others may read it: make it yours with 'chmod 600', and new tokens if somebody did");
+                                + " contains tokens but is accessible to other users: run 'chmod 600' on it, and replace the tokens if they may have leaked");
             }
         }
     }
@@ -140,11 +140,11 @@ public final class SavedServerStore {
     private CliException notFound(String name) {
         return new CliException(
                 ExitCode.NOT_FOUND,
-                "there is no saved server "
+                "saved server not found: "
                         + name
                         + (servers.isEmpty()
                                 ? ""
-                                : "; there are " + String.join(", ", servers.keySet())));
+                                : "; available: " + String.join(", ", servers.keySet())));
     }
 
     /// The file is replaced as a whole, and is never readable by others, not even for a moment.

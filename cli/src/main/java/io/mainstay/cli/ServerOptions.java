@@ -22,7 +22,7 @@ public final class ServerOptions {
             defaultValue = "${env:MAINSTAY_SERVER}",
             showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER,
             description =
-                    "The node's admin address, or a name that 'mainstay server save' gave it (MAINSTAY_SERVER; default "
+                    "Admin address of the node, or a name from 'mainstay server save' (MAINSTAY_SERVER; default "
                             + DEFAULT_URL
                             + ").")
     private @Nullable String server;
@@ -32,14 +32,14 @@ public final class ServerOptions {
             paramLabel = "TOKEN",
             defaultValue = "${env:MAINSTAY_TOKEN}",
             showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER,
-            description = "A token for the admin API (MAINSTAY_TOKEN).")
+            description = "Admin API token (MAINSTAY_TOKEN).")
     private @Nullable String token;
 
     @Option(
             names = "--user",
             paramLabel = "NAME",
             defaultValue = "${env:MAINSTAY_USER}",
-            description = "A user; the password comes from MAINSTAY_PASSWORD or is asked for.")
+            description = "User name; the password comes from MAINSTAY_PASSWORD or a prompt.")
     private @Nullable String user;
 
     private @Nullable String password;
@@ -52,14 +52,14 @@ public final class ServerOptions {
             paramLabel = "FILE",
             defaultValue = "${env:MAINSTAY_CA}",
             description =
-                    "PEM file with the CA of an https node, instead of those of the JDK (MAINSTAY_CA).")
+                    "PEM file with the CA of an https node, instead of the JDK's CAs (MAINSTAY_CA).")
     private @Nullable String ca;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "How long to wait for an answer, 1 to 3600 (default 10).")
+            description = "Response timeout, 1 to 3600 (default 10).")
     private int timeoutSeconds;
 
     public AdminClient client() {
@@ -160,7 +160,7 @@ public final class ServerOptions {
         char[] typed =
                 console == null || !console.isTerminal()
                         ? null
-                        : console.readPassword("Password of %s: ", user);
+                        : console.readPassword("Password for %s: ", user);
         if (typed == null) {
             throw new CliException(
                     ExitCode.AUTH, "no password for " + user + ": set MAINSTAY_PASSWORD");

@@ -15,29 +15,29 @@ import java.util.stream.Collectors;
 @Command(
         name = "status",
         description =
-                "Says whether a running node is healthy, and if not why and what to do. Exit code 0 means that it serves, with --check that it is healthy.",
+                "Shows the health of a running node, with the cause and remedy of each problem. Exit code 0 means that it is serving; with --check, that it is healthy.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay status",
-            "  mainstay status --check --quiet || page-somebody",
+            "  mainstay status --check --quiet || page-on-call",
             "  mainstay status --since 3h",
             "  mainstay status --server http://10.0.0.5:8700 -o json"
         })
 public final class StatusCommand extends AdminCommand {
 
-    @Option(names = "--check", description = "Exit code 1 unless the node is healthy.")
+    @Option(names = "--check", description = "Exits with code 1 unless the node is healthy.")
     private boolean check;
 
     @Option(
             names = "--all",
             description =
-                    "Shows every figure, too. They are always there where the output is no terminal, unless --check or --since is given.")
+                    "Also shows all metrics. This is the default if the output is not a terminal, unless --check or --since is given.")
     private boolean all;
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Tells what the node remembers of so long, up to a day: 90s, 30min, 3h.")
+            description = "Shows metrics and events for this period, up to one day: 90s, 30min, 3h.")
     private String since = "";
 
     /// What a node says of a port that asks for no credentials.
@@ -111,7 +111,7 @@ public final class StatusCommand extends AdminCommand {
     /// A node that has users tells them only.
     static String messagingSummary(@Nullable Object overview) {
         return CliJson.member(overview, "messaging") == null
-                ? "queues are shown to users, give --user or --token"
+                ? "queue stats require authentication, pass --user or --token"
                 : "%s with %s, %s"
                         .formatted(
                                 pluralize(number(overview, "messaging.queues"), "queue"),
@@ -138,7 +138,7 @@ public final class StatusCommand extends AdminCommand {
                         + OPEN_ACCESS
                         + ": "
                         + ports
-                        + ". 'mainstay access close' closes a port, 'mainstay user add' all.";
+                        + ". 'mainstay access close' requires authentication on one listener, 'mainstay user add' on all.";
     }
 
     private static String pluralize(long count, String what) {

@@ -40,7 +40,7 @@ final class StatusHistoryPrinter {
         if (ms < 1 || ms > DAY_MS) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "--since is '%s'; allowed: 1s to 1d, as 90s, 30min or 3h".formatted(text));
+                    "--since is '%s'; allowed: 1s to 1d, such as 90s, 30min or 3h".formatted(text));
         }
         return ms;
     }
@@ -54,10 +54,10 @@ final class StatusHistoryPrinter {
         out.println();
         List<?> events = CliJson.list(history, "events");
         if (events.size() > MAX_EVENTS) {
-            out.println("%d earlier events: -o json has them".formatted(events.size() - MAX_EVENTS));
+            out.println("%d earlier events omitted; -o json shows all".formatted(events.size() - MAX_EVENTS));
         }
         if (events.isEmpty()) {
-            out.println("Nothing happened.");
+            out.println("No events.");
         } else {
             for (Object event :
                     events.subList(Math.max(0, events.size() - MAX_EVENTS), events.size())) {
@@ -80,7 +80,7 @@ final class StatusHistoryPrinter {
                         "instances UP",
                         "memory",
                         "free disk",
-                        "cores busy");
+                        "cpu cores");
         List<?> times = CliJson.list(history, "atMs");
         int samplesPerRow = Math.max(1, (times.size() + MAX_ROWS - 1) / MAX_ROWS);
         for (int from = 0; from < times.size(); from += samplesPerRow) {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 /// `mainstay version`
 @Command(
         name = "version",
-        description = "Shows version and commit; the same as --version.",
+        description = "Shows the version and commit, like --version.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay version"})
 public final class VersionCommand implements Runnable {

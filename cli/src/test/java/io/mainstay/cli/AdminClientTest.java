@@ -117,10 +117,10 @@ class AdminClientTest {
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> client().get("/"))
                     .hasMessageContaining(
-                            "broke the connection: the node stopped in the middle of its answer");
+                            " failed: the response is truncated");
         }
         assertThatThrownBy(() -> client().get("/"))
-                .hasMessageContaining("what answers there speaks no HTTP")
+                .hasMessageContaining("the response is not HTTP")
                 .extracting(e -> ((CliException) e).exitCode())
                 .isEqualTo(ExitCode.CANNOT_CONNECT);
     }
@@ -145,7 +145,7 @@ class AdminClientTest {
                             null,
                             Duration.ofMillis(200));
             assertThatThrownBy(() -> client.postBytes("/", new byte[64 << 20]))
-                    .hasMessageContaining("did not answer within 200 ms");
+                    .hasMessageContaining("did not respond within 200 ms");
         }
     }
 

@@ -199,7 +199,7 @@ class ExitCodeTest {
     @Test
     void namespaceChangeChecksThatTheUserExists() {
         assertThat(runAgainstServer("user namespaces ann team-a team-b")).isZero();
-        assertThat(out).hasToString("ann is bound to team-a, team-b now\n");
+        assertThat(out).hasToString("ann is now restricted to team-a, team-b\n");
         assertThat(runAgainstServer("user namespaces ann --all")).isZero();
         assertThat(requests)
                 .containsExactly(
@@ -216,11 +216,11 @@ class ExitCodeTest {
         assertThat(runAgainstServer("user add root")).isZero();
         assertThat(out.toString())
                 .startsWith("added root as ADMIN\nPassword, shown this once: s3cret\n")
-                .contains("From now on the node wants credentials");
+                .contains("Authentication is now required");
         out.getBuffer().setLength(0);
         response = "{\"user\":\"root\",\"label\":\"ci\",\"token\":\"t0ken\",\"revision\":8}";
         assertThat(runAgainstServer("user token add root ci")).isZero();
-        assertThat(out).hasToString("made the token ci of root\nToken, shown this once: t0ken\n");
+        assertThat(out).hasToString("created token ci for user root\nToken, shown this once: t0ken\n");
         out.getBuffer().setLength(0);
         assertThat(runAgainstServer("user token add root ci -o json")).isZero();
         assertThat(out).hasToString(response + "\n");

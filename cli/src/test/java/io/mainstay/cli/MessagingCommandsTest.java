@@ -146,7 +146,7 @@ class MessagingCommandsTest {
                         "FIELD | VALUE",
                         "name | a/b",
                         "endOffset | 12",
-                        "consumer t1 | c, channel 1, prefetch 9, next offset 7, 5 behind",
+                        "consumer t1 | c, channel 1, prefetch 9, next offset 7, lag 5",
                         "consumer t2 | c, channel 2, prefetch 0");
     }
 
@@ -164,7 +164,7 @@ class MessagingCommandsTest {
     void unroutableMessageSetsTheExitCode() {
         defaultResponse = "{\"queues\":0}";
         assertThat(run("publish k hi")).isEqualTo(ExitCode.NOT_FOUND);
-        assertThat(out.toString()).contains("no queue took it").contains("'k'");
+        assertThat(out.toString()).contains("message unroutable").contains("'k'");
     }
 
     @Test
@@ -207,7 +207,7 @@ class MessagingCommandsTest {
 
         defaultResponse = "{\"published\":0,\"unrouted\":1,\"refused\":1,\"unknown\":0}";
         assertThat(run("publish q --lines --file " + text)).isEqualTo(ExitCode.FAILED);
-        assertThat(out.toString()).contains("1 message refused by a full queue");
+        assertThat(out.toString()).contains("1 message rejected by a full queue");
         assertThat(run("publish q body --lines")).isEqualTo(ExitCode.USAGE);
         assertThat(run("publish q --file " + directory.resolve("none"))).isEqualTo(ExitCode.USAGE);
     }
@@ -263,7 +263,7 @@ class MessagingCommandsTest {
                 .containsExactly(
                         "POST /api/v1/messaging/queues/dead/move?vhost=%2F {\"target\":\"orders\",\"limit\":10000}",
                         "POST /api/v1/messaging/queues/dead/move?vhost=%2F {\"target\":\"orders\",\"limit\":5}");
-        assertThat(out.toString()).contains("moved 10005 messages of dead to orders");
+        assertThat(out.toString()).contains("moved 10005 messages from dead to orders");
     }
 
     @Test
@@ -329,10 +329,10 @@ class MessagingCommandsTest {
         defaultResponse = "{\"items\":3,\"leftOut\":[\"a limit\"],\"refused\":[\"queue q\"]}";
         assertThat(run("definitions import " + file)).isEqualTo(ExitCode.CONFLICT);
         assertThat(requests).containsExactly("POST /api/v1/messaging/definitions {\"queues\":[]}");
-        assertThat(out.toString()).containsPattern("taken in\\s+2").contains("a limit", "queue q");
+        assertThat(out.toString()).containsPattern("imported\\s+2").contains("a limit", "queue q");
         defaultResponse = "{\"items\":1,\"leftOut\":[],\"refused\":[],\"closed\":[\"messaging\",\"kafka\"]}";
         assertThat(run("definitions import " + file)).isZero();
-        assertThat(err.toString()).contains("who alone may use messaging, kafka:");
+        assertThat(err.toString()).contains("authentication is required on messaging, kafka:");
         defaultResponse = "{\"users\":[]}";
         assertThat(run("definitions export")).isZero();
         assertThat(out.toString()).endsWith("{\"users\":[]}" + System.lineSeparator());

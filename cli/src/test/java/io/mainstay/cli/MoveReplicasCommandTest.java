@@ -105,10 +105,10 @@ class MoveReplicasCommandTest {
         assertThat(responses).isEmpty();
         assertThat(out.toString())
                 .contains(
-                        "The copies of one (node 1) go to four (node 4): its disk is full.",
+                        "Move the replicas from one (node 1) to four (node 4): its disk is full.",
                         "Four has 0 of 8.",
                         "Four has 3 of 8.",
-                        "the copies are where they are to be");
+                        "replica move complete");
     }
 
     @Test
@@ -121,7 +121,7 @@ class MoveReplicasCommandTest {
                     """);
         }
         assertThat(run("move-copies", "one", "--to", "four", "--yes")).isEqualTo(ExitCode.CONFLICT);
-        assertThat(err.toString()).contains("the copies of one (node 1) stay there");
+        assertThat(err.toString()).contains("one (node 1) keeps its replicas");
     }
 
     @Test
@@ -144,7 +144,7 @@ class MoveReplicasCommandTest {
         assertThat(err.toString()).contains("Not now.");
         responses.add("{\"objection\":\"\",\"moves\":[],\"nodes\":[]}");
         assertThat(run("move-copies")).isZero();
-        assertThat(out.toString()).contains("The copies lie well");
+        assertThat(out.toString()).contains("Replica placement is balanced");
         assertThat(run("move-copies", "--undo")).isEqualTo(ExitCode.USAGE);
     }
 }

@@ -55,7 +55,7 @@ class SavedServerStoreTest {
         assertThat(SavedServerStore.load(file()).find("")).isNull();
         assertThatExceptionOfType(CliException.class)
                 .isThrownBy(() -> reloaded.use("test"))
-                .withMessage("there is no saved server test; there are prod");
+                .withMessage("saved server not found: test; available: prod");
     }
 
     @Test

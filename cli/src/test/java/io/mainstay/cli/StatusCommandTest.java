@@ -56,7 +56,7 @@ class StatusCommandTest {
     @Test
     void hiddenQueueStatsAreNotReportedAsZero() {
         assertThat(StatusCommand.messagingSummary(CliJson.parse("{\"registry\":{}}")))
-                .isEqualTo("queues are shown to users, give --user or --token");
+                .isEqualTo("queue stats require authentication, pass --user or --token");
         assertThat(StatusCommand.messagingSummary(CliJson.parse("{\"messaging\":{\"queues\":1,\"ready\":2}}")))
                 .isEqualTo("1 queue with 2 messages, 0 connections");
     }

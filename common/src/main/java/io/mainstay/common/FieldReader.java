@@ -23,14 +23,14 @@ public class FieldReader {
     public long number() {
         long value = 0;
         for (int shift = 0; shift < 70; shift += 7) {
-            Check.that(buffer.hasRemaining(), "a number ends early");
+            Check.that(buffer.hasRemaining(), "truncated varint");
             byte next = buffer.get();
             value |= (long) (next & 0x7F) << shift;
             if (next >= 0) {
                 return value;
             }
         }
-        throw new Check.InvariantViolation("a number is longer than ten bytes");
+        throw new Check.InvariantViolation("varint is longer than ten bytes");
     }
 
     /// How many things follow.
@@ -40,16 +40,16 @@ public class FieldReader {
         long count = number();
         Check.that(
                 count >= 0 && count <= buffer.remaining() / minBytesEach,
-                "a count of %d with %d bytes left",
+                "invalid count %d with %d bytes left",
                 count,
                 buffer.remaining());
         return (int) count;
     }
 
     public boolean flag() {
-        Check.that(buffer.hasRemaining(), "a flag is missing");
+        Check.that(buffer.hasRemaining(), "truncated input: a flag is missing");
         byte value = buffer.get();
-        Check.that(value == 0 || value == 1, "a flag of %d", value);
+        Check.that(value == 0 || value == 1, "invalid flag value %d", value);
         return value == 1;
     }
 
@@ -77,7 +77,7 @@ public class FieldReader {
         }
         Check.that(
                 length > 0 && length - 1 <= buffer.remaining(),
-                "%d bytes with %d left",
+                "invalid length %d with %d bytes left",
                 length - 1,
                 buffer.remaining());
         byte[] bytes = new byte[(int) length - 1];

@@ -17,7 +17,7 @@ public final class NodeServices {
 
     /// What is offered now; that somebody does so is an assumption.
     public <T> T get(Class<T> type) {
-        return Check.present(find(type).orElse(null), "no part of this node offers %s", type);
+        return Check.present(find(type).orElse(null), "no service is registered for %s", type);
     }
 
     /// What is offered now, if there is a part that does so.

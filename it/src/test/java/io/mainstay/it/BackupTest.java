@@ -176,21 +176,21 @@ class BackupTest {
     @Test
     void incompleteBackupIsRejectedAndNothingIsReplaced() throws Exception {
         Path whole = backup("whole.backup");
-        assertThat(run("restore", "--check", whole.toString()).output()).contains("is whole");
+        assertThat(run("restore", "--check", whole.toString()).output()).contains("is complete");
         assertThat(run("backup", whole.toString(), "--server", node.httpUrl()).output())
-                .contains("is there already");
+                .contains("already exists");
 
         byte[] bytes = Files.readAllBytes(whole);
         Path other = directory.resolve("other.backup");
         Files.write(other, Arrays.copyOf(bytes, bytes.length - 9));
-        assertThat(run("restore", "--check", other.toString()).output()).contains("is cut off");
+        assertThat(run("restore", "--check", other.toString()).output()).contains("is truncated");
         byte[] flipped = bytes.clone();
         flipped[bytes.length / 2] ^= 1;
         Files.write(other, flipped);
-        assertThat(run("restore", "--check", other.toString()).output()).contains("is damaged");
+        assertThat(run("restore", "--check", other.toString()).output()).contains("is corrupt");
         Files.writeString(other, "{\"queues\": []}");
         assertThat(run("restore", "--check", other.toString()).output())
-                .contains("is no backup of Mainstay");
+                .contains("is not a Mainstay backup");
         assertThat(run("restore", "--check", directory.resolve("none").toString()).exitCode())
                 .isEqualTo(5);
 
@@ -228,7 +228,7 @@ class BackupTest {
 
         assertThat(run("start", "--data", data.toString()).output())
                 .contains("a restore into")
-                .contains("did not come to its end");
+                .contains("did not finish");
         CommandResult again = restore(directory.resolve("killed.backup"), data);
         assertThat(again.exitCode()).as(again.output()).isZero();
         assertThat(again.output()).contains("queues with ");
@@ -245,7 +245,7 @@ class BackupTest {
             InputStream in = socket.getInputStream();
             assertThat(new String(in.readNBytes(12), StandardCharsets.US_ASCII)).endsWith(" 200");
             assertThat(TestHttp.get(node.httpUrl() + "/api/v1/backup").body())
-                    .contains("is being made already");
+                    .contains("is already in progress");
         }
         Conditions.await(
                 "the node to notice",

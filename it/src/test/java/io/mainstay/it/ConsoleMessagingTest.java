@@ -302,7 +302,7 @@ class ConsoleMessagingTest {
         browser.click("New queue\u2026");
         browser.fill("name", "amq.mine");
         browser.click("Create");
-        browser.awaitText("dialog [role=alert]", "The name 'amq.mine' is reserved.");
+        browser.awaitText("dialog [role=alert]", "Queue name 'amq.mine' is reserved.");
         browser.fill("name", "made");
         browser.script("document.querySelector('dialog summary').click()");
         browser.fill("max-length", "5");

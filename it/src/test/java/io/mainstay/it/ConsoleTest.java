@@ -273,7 +273,7 @@ class ConsoleTest {
     @Test
     void nodesPageShowsFaultToleranceAndWhichNodesMayBeStopped() throws Exception {
         browser.click("Nodes");
-        browser.awaitText("[role=status]", "One node: what it has is lost with its machine.");
+        browser.awaitText("[role=status]", "One node: its data is lost if its machine fails.");
         browser.awaitText(".nodes .stop", "is the only node.");
         browser.awaitText(".groups th", "services 1");
         assertThat(browser.errors()).isEmpty();

@@ -62,7 +62,7 @@ class DeadInstancesTest {
                             calls.status("INVENTORY", "dead0") == 404
                                     && alive.visibleInstances().equals(Set.of(alive.id())));
             assertThat(node.process().log())
-                    .contains("Evictions are held, as too many", "INVENTORY (9 of 10 silent)");
+                    .contains("Evictions suspended because too many", "INVENTORY (9 of 10 missing)");
             assertThat(TestHttp.get(node.httpUrl() + "/api/v1/overview").body())
                     .contains("\"protection\":{\"state\":\"");
         }
@@ -92,7 +92,7 @@ class DeadInstancesTest {
                         }
                         return calls.ids().equals(Set.of("second", "third"));
                     });
-            assertThat(node.process().log()).contains("Nothing is heard from 127.0.0.2");
+            assertThat(node.process().log()).contains("No heartbeats from 127.0.0.2");
         }
     }
 

@@ -266,7 +266,7 @@ class GlobalTransactionsTest {
                 .step(shop.url("/broken"), shop.url("/undo"), "{}")
                 .step(shop.url("/tell"), "", "{}")
                 .submit();
-        Conditions.await("a problem", TIMEOUT, () -> transactionJson("stuck").contains("answered 500"));
+        Conditions.await("a problem", TIMEOUT, () -> transactionJson("stuck").contains("responded with HTTP 500"));
 
         // Neither says so while the next try is under way.
         Conditions.await(
@@ -275,7 +275,7 @@ class GlobalTransactionsTest {
                 () ->
                         program.run(env, "transaction", "list", "--held-up")
                                 .out()
-                                .matches("(?s).*stuck +saga .*answered 500: said 500.*"));
+                                .matches("(?s).*stuck +saga .*responded with HTTP 500: said 500.*"));
         Conditions.await(
                 "its pause",
                 TIMEOUT,
@@ -303,7 +303,7 @@ class GlobalTransactionsTest {
         assertThat(transactionJson("stuck")).contains("\"what\":\"skip 02\"", "by hand");
         assertThat(shop.paths("stuck")).last().isEqualTo("/tell");
         assertThat(program.run(env, "transaction", "compensate", "stuck", "--reason", "x").err())
-                .contains("the transaction stuck has ended");
+                .contains("stuck has already ended");
         assertThat(program.run(env, "transaction", "show", "nobody").exitCode()).isEqualTo(5);
     }
 
@@ -321,21 +321,21 @@ class GlobalTransactionsTest {
         Map<String, List<String>> bad =
                 Map.of(
                         "",
-                        List.of("submit", "the body is no JSON object"),
+                        List.of("submit", "The request body is not a JSON object"),
                         "{\"gid\":\"x\"}",
                         List.of("submit", "trans_type is ''"),
                         "{\"gid\":\"a b\",\"trans_type\":\"saga\"}",
-                        List.of("submit", "A gid has"),
+                        List.of("submit", "Invalid gid"),
                         saga.formatted("ftp://x/y", ""),
-                        List.of("submit", "begins with none of"),
+                        List.of("submit", "has an unsupported scheme"),
                         saga.formatted("http://[x", ""),
-                        List.of("submit", "cannot be read"),
+                        List.of("submit", "Invalid address"),
                         saga.formatted("http://x", ",\"retry_interval\":-1"),
                         List.of("submit", "retry_interval is -1"),
                         saga.formatted("http://x", ",\"branch_headers\":{\"a:b\":\"c\"}"),
                         List.of("submit", "cannot be sent as a header"),
                         "{\"gid\":\"x\",\"trans_type\":\"saga\",\"steps\":[{},{}],\"custom_data\":\"{\\\"concurrent\\\":true,\\\"orders\\\":{\\\"0\\\":[1],\\\"1\\\":[0]}}\"}",
-                        List.of("submit", "wait for each other in a circle"),
+                        List.of("submit", "dependencies form a cycle"),
                         "{\"gid\":\"x\",\"trans_type\":\"msg\"}",
                         List.of("prepare", "query_prepared is missing"));
         for (var each : bad.entrySet()) {
@@ -346,7 +346,7 @@ class GlobalTransactionsTest {
         assertThat(post("submit", "{\"gid\":\"x\",\"trans_type\":\"tcc\"}").status())
                 .isEqualTo(409);
         assertThat(post("nothing", "{}").status()).isEqualTo(404);
-        assertThat(transactionJson("x")).contains("there is no transaction x");
+        assertThat(transactionJson("x")).contains("transaction x not found");
     }
 
     /// What is no frame of Seata's protocol ends its own connection.

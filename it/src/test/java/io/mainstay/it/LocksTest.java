@@ -163,7 +163,7 @@ class LocksTest {
         assertThat(program.run(environment, "znode", "get", "/x/y").out()).isEqualTo("v\n");
         String zooKeeper = "127.0.0.1:" + node.zooKeeperPort();
         var imported = program.run(environment, "znode", "import", zooKeeper);
-        assertThat(imported.out()).as(imported.err()).contains("znodes are copied");
+        assertThat(imported.out()).as(imported.err()).contains("copied and verified");
         assertThat(program.run(environment, "znode", "tree", "/x").out()).contains("  y  1 B");
         assertThat(program.run(environment, "znode", "delete", "/x", "--all", "--yes").exitCode())
                 .isZero();

@@ -316,7 +316,7 @@ class MonitoringTest {
                                 "--server",
                                 node.httpUrl());
         assertThat(ended.exitCode()).as(ended.toString()).isZero();
-        assertThat(ended.out()).contains(" is healthy, up ", "The node began");
+        assertThat(ended.out()).contains(" is healthy, up ", "The node started");
     }
 
     @Test
@@ -325,7 +325,7 @@ class MonitoringTest {
             other.kill();
             other.restart();
             assertThat(get(other.httpUrl() + "/api/v1/history"))
-                    .contains("its last process was killed or broke off, last seen at 20");
+                    .contains("the previous process was killed or crashed, last seen at 20");
         }
     }
 }

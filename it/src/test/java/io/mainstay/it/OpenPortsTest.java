@@ -90,7 +90,7 @@ class OpenPortsTest {
                     .containsPattern("access.messaging +users");
             CliRunner.Result added = program.run(boss, "user", "add", "ann", "--role", "viewer");
             assertThat(added.exitCode()).as(added.err()).isZero();
-            assertThat(added.err()).contains("Turned away", "INVENTORY (1)");
+            assertThat(added.err()).contains("will be rejected", "INVENTORY (1)");
             assertThat(TestHttp.get(node.eurekaUrl() + "apps/").status()).isEqualTo(401);
 
             assertThat(program.run(boss, "access", "open", "eureka").exitCode()).isZero();

@@ -63,8 +63,8 @@ class StreamingClientAccessTest {
                 known.register(Instance.of("orders", "o", "127.0.0.1", 1).build())
                         .acknowledged()
                         .get(60, TimeUnit.SECONDS);
-                assertRejected(nobody, "This node has users");
-                assertRejected(wrong, "This node has users");
+                assertRejected(nobody, "Authentication required");
+                assertRejected(wrong, "Authentication required");
                 await().atMost(TIMEOUT)
                         .until(() -> untrusting.state().problem().contains("certification path"));
 

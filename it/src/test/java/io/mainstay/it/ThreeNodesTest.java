@@ -91,11 +91,11 @@ class ThreeNodesTest {
                 TIMEOUT,
                 () -> eureka(two).register("ORDERS", "without-one", LEASE_SECONDS) == 204);
         awaitRegistered(three, "before", "at-three", "without-one");
-        assertThat(runCli(three, "cluster", "may-stop", "two").out()).contains("one is away");
+        assertThat(runCli(three, "cluster", "may-stop", "two").out()).contains("one is unreachable");
         Conditions.await(
                 "word of the node that is away",
                 TIMEOUT,
-                () -> runCli(three, "status").out().contains("Node one does not answer"));
+                () -> runCli(three, "status").out().contains("Node one is unreachable"));
 
         one.restart();
         awaitRegistered(one, "before", "at-three", "without-one");

@@ -52,7 +52,7 @@ class TlsTest {
                     .isZero();
             CliRunner.Result untrusted = program.run(Map.of(), "status", "--server", node.httpUrl());
             assertThat(untrusted.exitCode()).isEqualTo(3);
-            assertThat(untrusted.err()).contains("cannot be trusted").contains("--ca");
+            assertThat(untrusted.err()).contains("is not trusted").contains("--ca");
             CliRunner.Result plain =
                     program.run(
                             Map.of(),

@@ -245,7 +245,7 @@ class UsersTest {
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.err())
                 .contains("mainstay: bind is 0.0.0.0")
-                .contains("type 'mainstay user init --data " + data + "'");
+                .contains("run 'mainstay user init --data " + data + "'");
 
         CliRunner.Result made = program.run(Map.of(), "user", "init", "--data", data);
         assertThat(made.exitCode()).as(made.err()).isZero();
@@ -283,7 +283,7 @@ class UsersTest {
 
             CliRunner.Result running =
                     program.run(Map.of(), "user", "init", "--reset", "--data", data);
-            assertThat(running.err()).contains("another node runs on the data directory");
+            assertThat(running.err()).contains("Another node is running on the data directory");
         }
         // Whoever owns the directory gets in again.
         String given = "a password of my own";

@@ -121,7 +121,7 @@ final class DebianPackageWriter {
                                 .append("  ")
                                 .append(entry.getKey())
                                 .append('\n');
-                case Text text -> throw new IllegalStateException("no text is installed");
+                case Text text -> throw new IllegalStateException("In-memory text entries are not supported in the data archive");
                 case PackageFileTree.Directory directory -> {}
                 case PackageFileTree.Link link -> {}
             }

@@ -47,7 +47,7 @@ public final class Packager {
 
     /// `Packager CHECKOUT TO VERSION DEBIAN-VERSION`
     public static void main(String[] arguments) throws IOException {
-        Check.that(arguments.length == 4, "CHECKOUT TO VERSION DEBIAN-VERSION");
+        Check.that(arguments.length == 4, "Usage: Packager CHECKOUT TO VERSION DEBIAN-VERSION");
         new Packager(
                         Path.of(arguments[0]),
                         Path.of(arguments[1]),
@@ -105,7 +105,7 @@ public final class Packager {
 
     private void buildDebianPackage(Path program) throws IOException {
         if (!operatingSystem().equals("linux")) {
-            log.println("no Debian package: the runtime is one for " + operatingSystem());
+            log.println("Skipping the Debian package: the Java runtime is for " + operatingSystem());
             return;
         }
         Path file = to.resolve("mainstay_%s_%s.deb".formatted(debianVersion, architecture()));
@@ -126,7 +126,7 @@ public final class Packager {
     private void buildImage(Path program, Path directory) throws IOException {
         if (!ImageBaseLayer.isAvailable()) {
             log.println(
-                    "no image: it takes libc and dash of a Debian or Ubuntu; the Dockerfile makes one from the archive");
+                    "Skipping the container image: it needs libc and dash from Debian or Ubuntu; use the Dockerfile to build one from the archive");
             return;
         }
         OciImageWriter image = new OciImageWriter(directory);

@@ -27,7 +27,7 @@ public final class ConfigTextFile {
                     StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
             return text.startsWith("\ufeff") ? text.substring(1) : text;
         } catch (CharacterCodingException notUtf8) {
-            throw new IOException(file + " is not UTF-8: save it as such", notUtf8);
+            throw new IOException(file + " is not valid UTF-8: save it as UTF-8", notUtf8);
         }
     }
 }

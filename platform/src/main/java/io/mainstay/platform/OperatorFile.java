@@ -17,7 +17,7 @@ public record OperatorFile(Path path) {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(maxBytes + 1);
             if (bytes.length > maxBytes) {
-                throw new IOException(path + " has more than " + maxBytes + " bytes");
+                throw new IOException(path + " exceeds the limit of " + maxBytes + " bytes");
             }
             return bytes;
         }

@@ -37,11 +37,11 @@ public final class WorkerPool implements AutoCloseable {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
-                    LOG.error("a task of {} failed; the next ones run all the same", name, e);
+                    LOG.error("Task in worker pool {} failed; continuing with the next task", name, e);
                 }
             }
         } catch (InterruptedException e) {
-            LOG.error("{} was interrupted, which nobody may do, and ended", name, e);
+            LOG.error("A thread of worker pool {} stopped after an unexpected interrupt", name, e);
         }
     }
 

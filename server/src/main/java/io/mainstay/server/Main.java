@@ -44,14 +44,14 @@ import java.util.Set;
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay demo          shows all of it on real services",
-            "  mainstay start         runs a node",
-            "  mainstay status        asks it how it is",
+            "  mainstay demo          run a demo with real services",
+            "  mainstay start         run a node",
+            "  mainstay status        show the node's status",
             "",
-            "demo, test, bench, package and install-client belong to the script of a checkout",
-            "and have a --help of their own.",
+            "demo, test, bench, package and install-client exist only in a source checkout",
+            "and have their own --help.",
             "Exit codes: 0 ok, 1 check failed, 2 usage, 3 cannot connect, 4 credentials,",
-            "5 not found, 6 conflict, 7 time-out, 130 interrupted."
+            "5 not found, 6 conflict, 7 timeout, 130 interrupted."
         })
 public final class Main implements Runnable {
 

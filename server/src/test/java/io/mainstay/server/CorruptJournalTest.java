@@ -99,7 +99,7 @@ class CorruptJournalTest {
     void corruptIdentityFileIsReported() throws IOException {
         flip("identity", 20);
         assertThat(start()).isEqualTo(ExitCode.FAILED);
-        assertThat(err.toString()).contains("identity is damaged").doesNotContain("Exception");
+        assertThat(err.toString()).contains("identity is corrupt").doesNotContain("Exception");
     }
 
     @Test

@@ -22,13 +22,13 @@ class ExplicitNumbersTest {
             Set.of(
                     "EntryIndex",
                     "FormCaches",
-                    "History",
+                    "NodeHistory",
                     "HistorySampler",
                     "JoinedPublish",
                     "MessageProperties",
                     "Rank",
                     "SampleRing",
-                    "Traffic");
+                    "TrafficCounters");
 
     private static final Pattern DEPENDS_ON_ORDER =
             Pattern.compile(

@@ -44,7 +44,7 @@ public final class AotStartCache {
                 return List.of();
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("the start cache " + cache, e);
+            throw new UncheckedIOException("Cannot prepare the start cache " + cache, e);
         }
         return List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off", "-Xlog:cds*=off");
     }
@@ -92,7 +92,7 @@ public final class AotStartCache {
         try (JavaProcess trainingRun =
                 JavaProcess.start(
                         new JavaProcess.Command(
-                                "maker of the start cache",
+                                "start cache training run",
                                 JavaProcess.sameJava(),
                                 flags,
                                 classpath,
@@ -101,7 +101,7 @@ public final class AotStartCache {
                                 log))) {
             Conditions.await("the start cache", CREATE_TIMEOUT, () -> !trainingRun.isAlive());
             if (trainingRun.exitCode() != 0 || !Files.exists(output)) {
-                System.out.println("no start cache was made, nodes start slower: " + trainingRun.log());
+                System.out.println("No start cache was created, so nodes start more slowly: " + trainingRun.log());
                 return false;
             }
         }

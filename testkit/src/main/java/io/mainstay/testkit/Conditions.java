@@ -53,13 +53,13 @@ public final class Conditions {
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new AssertionError("interrupted while waiting for " + description, e);
+                throw new AssertionError("Interrupted while waiting for " + description, e);
             } catch (Exception e) {
                 failure = e;
             }
             if (System.nanoTime() - start > timeout.toNanos()) {
                 throw new AssertionError(
-                        "not seen within " + timeout.toMillis() + " ms: " + description, failure);
+                        "Condition not met within " + timeout.toMillis() + " ms: " + description, failure);
             }
             pause(pollInterval(System.nanoTime() - start));
         }
@@ -79,7 +79,7 @@ public final class Conditions {
             Thread.sleep(time);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted while waiting", e);
+            throw new AssertionError("Interrupted while waiting", e);
         }
     }
 }

@@ -127,11 +127,11 @@ public final class DemoServiceProcess implements AutoCloseable {
     /// Waits until it answers.
     public void awaitStarted() {
         Conditions.await(
-                id() + " to answer",
+                id() + " to respond",
                 START_TIMEOUT,
                 () -> {
                     if (!process.isAlive()) {
-                        throw new AssertionError(id() + " ended:\n" + process.log());
+                        throw new AssertionError(id() + " exited:\n" + process.log());
                     }
                     return TestHttp.get(url() + "/sightings").status() == 200;
                 });

@@ -47,11 +47,11 @@ public final class EurekaServerProcess implements AutoCloseable {
         EurekaServerProcess server = new EurekaServerProcess(process, port);
         try {
             Conditions.await(
-                    "the Eureka server's first answer",
+                    "the Eureka server's first response",
                     START_TIMEOUT,
                     () -> {
                         if (!process.isAlive()) {
-                            throw new AssertionError("it ended:\n" + process.log());
+                            throw new AssertionError("The Eureka server exited:\n" + process.log());
                         }
                         return TestHttp.get(server.eurekaUrl() + "apps/").status() == 200;
                     });

@@ -54,7 +54,7 @@ public final class FaultProxy implements AutoCloseable {
         try {
             return new FaultProxy(listenAddress, targetPort);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot listen at " + listenAddress, e);
+            throw new UncheckedIOException("Cannot listen on " + listenAddress, e);
         }
     }
 
@@ -91,7 +91,7 @@ public final class FaultProxy implements AutoCloseable {
         try {
             listener = listen(new InetSocketAddress(address, port));
         } catch (IOException e) {
-            throw new UncheckedIOException("port " + port + " cannot be had again", e);
+            throw new UncheckedIOException("Port " + port + " cannot be bound again", e);
         }
         acceptor = serve(listener);
     }
@@ -196,7 +196,7 @@ public final class FaultProxy implements AutoCloseable {
             // The kernel takes connections until the thread that accepts has let the socket go.
             acceptor.join();
         } catch (IOException e) {
-            throw new UncheckedIOException("the listener cannot be closed", e);
+            throw new UncheckedIOException("Cannot close the listener", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

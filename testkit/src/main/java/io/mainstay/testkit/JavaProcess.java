@@ -115,7 +115,7 @@ public final class JavaProcess implements AutoCloseable {
             builder.environment().remove("JAVA_TOOL_OPTIONS");
             return new JavaProcess(command, builder.start());
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot start " + command.name(), e);
+            throw new UncheckedIOException("Cannot start " + command.name(), e);
         }
     }
 
@@ -157,11 +157,11 @@ public final class JavaProcess implements AutoCloseable {
         try {
             // The last line of such a list.
             Conditions.await(
-                    "its threads",
+                    "a thread dump",
                     THREAD_DUMP_TIMEOUT,
                     () -> !isAlive() || log().indexOf("JNI global refs", before) > 0);
         } catch (AssertionError busy) {
-            return log() + "(it does not say what its threads do)";
+            return log() + "(no thread dump available)";
         }
         return log();
     }
@@ -215,13 +215,13 @@ public final class JavaProcess implements AutoCloseable {
                             .start()
                             .waitFor();
             if (exit != 0) {
-                throw new IllegalStateException(command.name() + " could not get SIG" + name);
+                throw new IllegalStateException(command.name() + " could not be sent SIG" + name);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot run kill", e);
+            throw new UncheckedIOException("Cannot run kill", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted at SIG" + name, e);
+            throw new IllegalStateException("Interrupted while sending SIG" + name, e);
         }
     }
 

@@ -24,7 +24,7 @@ public final class JoinSettings {
                         "{\"address\":\"" + address + "\"}");
         Matcher token = TOKEN.matcher(response.body());
         if (!token.find()) {
-            throw new IOException("no token in " + response);
+            throw new IOException("No token in " + response);
         }
         return new String[] {"cluster.join=" + address, "cluster.token=" + token.group(1)};
     }

@@ -286,7 +286,7 @@ public final class NodeProcess implements AutoCloseable {
             String log = started.logWithThreadDump().substring(before);
             started.kill();
             throw new IllegalStateException(
-                    "the node did not start: %s%nIt said:%n%s".formatted(e.getMessage(), log), e);
+                    "The node did not start: %s%nIts output:%n%s".formatted(e.getMessage(), log), e);
         }
     }
 
@@ -316,7 +316,7 @@ public final class NodeProcess implements AutoCloseable {
         private static final long serialVersionUID = 1;
 
         EarlyExitError() {
-            super("the process ended before it was ready");
+            super("the process exited before it was ready");
         }
     }
 

@@ -21,7 +21,7 @@ final class ProxyGate {
 
     synchronized void bytesPerSecond(int bytes) {
         if (bytes < 0) {
-            throw new IllegalArgumentException("bytes per second must be 0 or more, was " + bytes);
+            throw new IllegalArgumentException("Bytes per second must be 0 or more, was " + bytes);
         }
         bytesPerSecond = bytes;
     }

@@ -26,7 +26,7 @@ public final class ReservedPorts {
             SOCKETS.add(socket);
             return socket.getLocalPort();
         } catch (IOException e) {
-            throw new UncheckedIOException("no port can be held", e);
+            throw new UncheckedIOException("Cannot reserve a port", e);
         }
     }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.Callable;
 /// machine, so that messages per second say as much about it.
 @Command(
         name = "amqp",
-        description = "A node beside RabbitMQ (classic and quorum queues), loaded by PerfTest.",
+        description = "Compare a node with RabbitMQ (classic and quorum queues) under PerfTest load.",
         mixinStandardHelpOptions = true)
 public final class AmqpBench implements Callable<Integer> {
 
@@ -32,56 +32,56 @@ public final class AmqpBench implements Callable<Integer> {
     @Option(names = "--load-classpath", required = true, hidden = true)
     private String loadClasspath = "";
 
-    @Option(names = "--heap", description = "of the node (default: ${DEFAULT-VALUE})")
+    @Option(names = "--heap", description = "Max heap size of the node (default: ${DEFAULT-VALUE})")
     private String heap = "512m";
 
     @Option(
             names = "--collector",
             split = ",",
             description =
-                    "of the node: Serial, G1, Z or Parallel; of several each gets a node of its own, and they take turns (default: ${DEFAULT-VALUE})")
+                    "Garbage collector of the node: Serial, G1, Z or Parallel. With several, each gets its own node and the nodes are measured alternately (default: ${DEFAULT-VALUE})")
     private List<String> collectors = List.of("Serial");
 
     @Option(
             names = "--jvm",
             paramLabel = "FLAG",
             description =
-                    "another flag of the node's JVM, for example -XX:StartFlightRecording:filename=node.jfr; may be repeated")
+                    "Extra JVM flag for the node, for example -XX:StartFlightRecording:filename=node.jfr; repeatable")
     private List<String> flags = List.of();
 
-    @Option(names = "--rounds", description = "turns of each broker (default: ${DEFAULT-VALUE})")
+    @Option(names = "--rounds", description = "Number of rounds per broker (default: ${DEFAULT-VALUE})")
     private int rounds = 2;
 
-    @Option(names = "--seconds", description = "of one load (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", description = "Duration of each load in seconds (default: ${DEFAULT-VALUE})")
     private int seconds = 10;
 
     @Option(
             names = "--backlog",
             description =
-                    "messages of the scenarios backlog (default: 1,000,000), deep (default: 10,000,000) and trickle (default: 400,000)")
+                    "Number of messages in the scenarios backlog (default: 1,000,000), deep (default: 10,000,000) and trickle (default: 400,000)")
     private int backlog;
 
     @Option(
             names = "--delayed",
-            description = "messages of the scenario delays (default: ${DEFAULT-VALUE})")
+            description = "Number of messages in the delays scenario (default: ${DEFAULT-VALUE})")
     private int delayed = 1_000_000;
 
     @Option(
             names = "--spread",
-            description = "seconds in which they are due (default: ${DEFAULT-VALUE})")
+            description = "Period in seconds over which the delayed messages become due (default: ${DEFAULT-VALUE})")
     private int spread = 600;
 
     @Option(
             names = "--rate",
             description =
-                    "messages per second of the scenario latency (default: half of what the slowest broker can do)")
+                    "Messages per second in the latency scenario (default: half the throughput of the slowest broker)")
     private int rate;
 
     @Option(
             names = "--only",
             split = ",",
             description =
-                    "scenarios to run: confirm, sizes, fanout, publish, consume, latency (default: these), backlog, and of the node alone deep, trickle, delays")
+                    "Scenarios to run: confirm, sizes, fanout, publish, consume, latency (default: these six), backlog, and for Mainstay only: deep, trickle, delays")
     private List<String> only = List.of();
 
     @Option(
@@ -89,19 +89,19 @@ public final class AmqpBench implements Callable<Integer> {
             split = ",",
             paramLabel = "SHAPE",
             description =
-                    "loads to run instead, as size/queues/window/prefetch with * for any: 16B, 1KiB, 64KiB; q1, q10, fanout; w1, w100, w1000; p1, p100."
-                            + " For example 1KiB/q1/*/p100")
+                    "Load shapes to run instead of the default scenarios, as size/queues/window/prefetch with * as a wildcard: 16B, 1KiB, 64KiB; q1, q10, fanout; w1, w100, w1000; p1, p100."
+                            + " Example: 1KiB/q1/*/p100")
     private List<String> shapes = List.of();
 
     @Option(
             names = "--floor",
-            description = "beside each load also one of a broker that keeps nothing")
+            description = "Also run each load against a null broker, which persists nothing")
     private boolean floor;
 
-    @Option(names = "--peer-only", description = "RabbitMQ alone")
+    @Option(names = "--peer-only", description = "Measure only RabbitMQ")
     private boolean peerOnly;
 
-    @Option(names = "--node-only", description = "the node alone")
+    @Option(names = "--node-only", description = "Measure only Mainstay")
     private boolean nodeOnly;
 
     @Override
@@ -115,7 +115,7 @@ public final class AmqpBench implements Callable<Integer> {
         boolean mainstayOnly = selected.stream().allMatch(AmqpBench::isMainstayOnly);
         if (!nodeOnly && !mainstayOnly && !RabbitMqProcess.isInstalled()) {
             System.out.println(
-                    "RabbitMQ is not installed, so there is nothing to compare with: install Debian's package rabbitmq-server, name another one's program in RABBITMQ_PROGRAM, or use --node-only.");
+                    "RabbitMQ is not installed, so there is nothing to compare with. Install Debian's rabbitmq-server package, set RABBITMQ_PROGRAM to another executable, or use --node-only.");
             return peerOnly ? 1 : 0;
         }
         // Also when somebody ends the bench in the middle.
@@ -160,11 +160,11 @@ public final class AmqpBench implements Callable<Integer> {
     /// @return why it cannot be, or nothing
     private String selectScenarios(List<AmqpScenario> selected) {
         if (peerOnly && nodeOnly) {
-            return "--peer-only and --node-only exclude each other";
+            return "--peer-only and --node-only are mutually exclusive";
         }
         for (String shape : shapes) {
             if (AmqpLoadShape.matching(shape).isEmpty()) {
-                return "there is no shape '" + shape + "'; see --help";
+                return "Unknown shape '" + shape + "'; see --help";
             }
         }
         if (!shapes.isEmpty()) {
@@ -181,7 +181,7 @@ public final class AmqpBench implements Callable<Integer> {
                 selected.add(scenario);
             }
         }
-        return unknown.isEmpty() ? "" : "there are no scenarios " + unknown + "; see --help";
+        return unknown.isEmpty() ? "" : "Unknown scenarios " + unknown + "; see --help";
     }
 
     private List<AmqpScenario> scenarios() {

@@ -39,13 +39,13 @@ final class AmqpLatencyScenario implements AmqpScenario {
         List<BrokerTarget> targets = brokers.targets();
         int rate = perSecond == 0 ? halfOfSlowestRate(targets, brokers.perfTest(), plan) : perSecond;
         System.out.printf(
-                "%nlatency: 1 KiB, persistent, confirmed, one queue, %,d messages/s on a schedule%n",
+                "%nlatency: 1 KiB, persistent, confirmed, one queue, fixed rate of %,d messages/s%n",
                 rate);
         System.out.printf(
                 "%-18s %10s %34s %34s%n",
                 "broker",
                 "CPU-s/mio",
-                "to the consumer p50/99/99.9/max ms",
+                "delivery p50/99/99.9/max ms",
                 "confirm p50/99/99.9/max ms");
         List<List<FixedRateAmqpLoad.Latencies>> all = new ArrayList<>();
         targets.forEach(target -> all.add(new ArrayList<>()));
@@ -81,9 +81,9 @@ final class AmqpLatencyScenario implements AmqpScenario {
         }
         System.out.printf(
                 "%-18s %10s %34s  an fdatasync after each append of %,d bytes%n",
-                "the disk alone", "", FixedRateAmqpLoad.formatPercentiles(syncs), SHAPE.bytes());
+                "raw disk", "", FixedRateAmqpLoad.formatPercentiles(syncs), SHAPE.bytes());
         for (int i = 0; i < targets.size(); i++) {
-            System.out.printf("%s, late%n  %s%n", targets.get(i).name(), sums.get(i).spikes());
+            System.out.printf("%s, latency spikes%n  %s%n", targets.get(i).name(), sums.get(i).spikes());
         }
         printGoalVerdict(targets, sums, syncs);
     }

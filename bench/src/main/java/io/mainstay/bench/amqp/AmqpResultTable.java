@@ -63,7 +63,7 @@ final class AmqpResultTable {
         List<PerfTestResult> first = all.getFirst();
         List<String> parts = new ArrayList<>();
         parts.add(
-                "%.1f %% of %,.0f/s that bare appends and fdatasyncs of such windows take"
+                "%.1f %% of the %,.0f/s of raw appends and fdatasyncs with the same window"
                         .formatted(
                                 100 * median(first, PerfTestResult::sent) / rawPerSecond, rawPerSecond));
         for (int i = 1; i < targets.size(); i++) {
@@ -73,9 +73,9 @@ final class AmqpResultTable {
                     median(other, PerfTestResult::cpuPerMillion) / median(first, PerfTestResult::cpuPerMillion);
             parts.add(
                     targets.get(i).name().equals(BrokerTarget.FLOOR)
-                            ? "%.0f %% of the null broker's messages, which needs %.2f times the CPU"
+                            ? "%.0f %% of the throughput of the null broker, which uses %.2f times the CPU"
                                     .formatted(100 * throughputRatio, cpuRatio)
-                            : "%.1f times the messages of %s, which needs %.1f times the CPU"
+                            : "%.1f times the throughput of %s, which uses %.1f times the CPU"
                                     .formatted(throughputRatio, targets.get(i).name(), cpuRatio));
         }
         System.out.printf("%-22s %s: %s%n", "", targets.getFirst().name(), String.join("; ", parts));

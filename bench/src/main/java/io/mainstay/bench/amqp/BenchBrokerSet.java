@@ -30,7 +30,7 @@ final class BenchBrokerSet implements AutoCloseable {
         this.collectors = collectors;
         this.includeRabbitMq = includeRabbitMq;
         this.workDirectory = Files.createTempDirectory("mainstay-bench");
-        System.out.println("logs and data of the brokers: " + workDirectory);
+        System.out.println("Broker logs and data: " + workDirectory);
     }
 
     /// How many there will be of [#targets()].

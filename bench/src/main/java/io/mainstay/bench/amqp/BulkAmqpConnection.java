@@ -223,7 +223,7 @@ final class BulkAmqpConnection implements AutoCloseable {
                 }
                 if (method == CLOSE || method == CHANNEL_CLOSE || method == NACK) {
                     throw new IOException(
-                            "the broker said "
+                            "Broker sent unexpected AMQP method "
                                     + (method >>> 16)
                                     + "."
                                     + (method & 0xffff)
@@ -244,7 +244,7 @@ final class BulkAmqpConnection implements AutoCloseable {
             int read = socket.read(in);
             in.limit(in.position()).position(start);
             if (read < 0) {
-                throw new EOFException("the broker closed the connection");
+                throw new EOFException("Broker closed the connection");
             }
         }
     }

@@ -32,14 +32,14 @@ final class DeepBacklogScenario implements AmqpScenario {
         System.out.printf(
                 "%n%,d messages of %,d B in one queue of a node with a heap of %s%n",
                 messages, SIZE, node.heap());
-        System.out.printf("first start, with nothing: %s%n", node.lastStart());
+        System.out.printf("first start, without data: %s%n", node.lastStart());
         publish(node, WARM_UP_MESSAGES, "warm-up, published");
         consume(node, WARM_UP_MESSAGES, "warm-up, consumed");
         long heapBefore = node.heapBytes();
         double[] publishCpu = publish(node, messages, "published");
         long heapAfter = node.heapBytes();
         System.out.printf(
-                "heap after a collection: %,d MiB before, %,d MiB with the messages: %+,d MB; RSS %,d MiB; on disk %,d MiB%n",
+                "heap after GC: %,d MiB before, %,d MiB with the messages: %+,d MB; RSS %,d MiB; on disk %,d MiB%n",
                 heapBefore >> 20,
                 heapAfter >> 20,
                 (heapAfter - heapBefore) / 1_000_000,
@@ -48,14 +48,14 @@ final class DeepBacklogScenario implements AmqpScenario {
         System.out.printf(
                 "the last tenth cost %.2f times the CPU of the first%n",
                 publishCpu[STEPS - 1] / publishCpu[0]);
-        System.out.printf("start after kill -9: %s%n", node.restart(true));
-        System.out.printf("start after a stop: %s%n", node.restart(false));
+        System.out.printf("restart after kill -9: %s%n", node.restart(true));
+        System.out.printf("restart after a graceful stop: %s%n", node.restart(false));
         System.out.printf(
-                "heap after a collection: %,d MiB; RSS %,d MiB%n",
+                "heap after GC: %,d MiB; RSS %,d MiB%n",
                 node.heapBytes() >> 20, node.residentKiB() >> 10);
         consume(node, messages, "consumed");
         System.out.printf(
-                "heap after a collection: %,d MiB; on disk %,d MiB%n",
+                "heap after GC: %,d MiB; on disk %,d MiB%n",
                 node.heapBytes() >> 20, node.diskBytes() >> 20);
     }
 

@@ -95,11 +95,11 @@ final class DelayedMessageScenario implements AmqpScenario {
                 publish(channel, messages, from, from + spreadMs);
                 long remainingMs = from - System.currentTimeMillis();
                 System.out.printf(
-                        "published %.1f s before the first is due; %.1f CPU-s per million%n",
+                        "publishing finished %.1f s before the first message is due; %.1f CPU-s per million%n",
                         remainingMs / 1e3, (node.cpuSeconds() - cpuBefore) * 1e6 / messages);
                 long heapAfter = node.heapBytes();
                 System.out.printf(
-                        "heap after a collection: %,d MiB before, %,d MiB with the messages: %+,d MB; RSS %,d MiB%n",
+                        "heap after GC: %,d MiB before, %,d MiB with the messages: %+,d MB; RSS %,d MiB%n",
                         heapBefore >> 20,
                         heapAfter >> 20,
                         (heapAfter - heapBefore) / 1_000_000,
@@ -112,7 +112,7 @@ final class DelayedMessageScenario implements AmqpScenario {
                         messages,
                         (node.cpuSeconds() - cpuBefore) * 1e6 / messages);
                 System.out.printf(
-                        "late by ms: p50 %d, p99 %d, p99.9 %d, most %d; early by at most %d%n",
+                        "lateness in ms: p50 %d, p99 %d, p99.9 %d, max %d; early by at most %d%n",
                         lateMs.getValueAtPercentile(50),
                         lateMs.getValueAtPercentile(99),
                         lateMs.getValueAtPercentile(99.9),
@@ -151,11 +151,11 @@ final class DelayedMessageScenario implements AmqpScenario {
                         confirmed.clear();
                         permits.release(confirmedCount);
                     },
-                    (tag, multiple) -> System.out.println("the broker refused a delayed message"));
+                    (tag, multiple) -> System.out.println("Broker nacked a delayed message"));
             Random random = new Random(1);
             for (int i = 0; i < count; i++) {
                 if (!permits.tryAcquire(TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-                    throw new IllegalStateException("the broker does not confirm");
+                    throw new IllegalStateException("Timed out waiting for publisher confirms");
                 }
                 long due = random.nextLong(fromMs, toMs);
                 byte[] body = new byte[SIZE];
@@ -174,7 +174,7 @@ final class DelayedMessageScenario implements AmqpScenario {
                         body);
             }
             if (!permits.tryAcquire(WINDOW, TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-                throw new IllegalStateException("the broker does not confirm");
+                throw new IllegalStateException("Timed out waiting for the last publisher confirms");
             }
         }
 

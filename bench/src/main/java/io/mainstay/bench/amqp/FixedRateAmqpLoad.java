@@ -98,7 +98,7 @@ final class FixedRateAmqpLoad {
                                 .forEach(sent -> confirmed.recordValue((now - sent) / 1_000));
                         settled.clear();
                     },
-                    (tag, multiple) -> System.out.println("the broker refused a message"));
+                    (tag, multiple) -> System.out.println("Broker nacked a message"));
             Channel consumer = consumerConnection.createChannel();
             consumer.basicQos(prefetch);
             consumer.basicConsume(
@@ -121,7 +121,7 @@ final class FixedRateAmqpLoad {
             double cpu = target.server().cpuSeconds() - cpuBefore;
             if (delivered.getTotalCount() < messages) {
                 throw new IllegalStateException(
-                        "%s delivered %,d of %,d messages"
+                        "%s delivered only %,d of %,d messages before the timeout"
                                 .formatted(target.name(), delivered.getTotalCount(), messages));
             }
             publisher.queueDelete(QUEUE);

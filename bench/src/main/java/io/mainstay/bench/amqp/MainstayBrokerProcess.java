@@ -80,7 +80,7 @@ record MainstayBrokerProcess(int port, String httpUrl, Process process) implemen
         while (!Files.exists(readyFile)) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
                 process.destroyForcibly();
-                throw new IOException("the node did not start; its log: " + log);
+                throw new IOException("Node failed to start; see its log: " + log);
             }
             TimeUnit.MILLISECONDS.sleep(10);
         }
@@ -88,7 +88,7 @@ record MainstayBrokerProcess(int port, String httpUrl, Process process) implemen
         Matcher http = HTTP_URL.matcher(Files.readString(readyFile));
         if (!amqp.find() || !http.find()) {
             process.destroyForcibly();
-            throw new IOException("the node does not listen for AMQP and HTTP; its log: " + log);
+            throw new IOException("Node is not listening for AMQP and HTTP; see its log: " + log);
         }
         return new MainstayBrokerProcess(Integer.parseInt(amqp.group(1)), http.group(1), process);
     }

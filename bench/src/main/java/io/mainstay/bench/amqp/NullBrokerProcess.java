@@ -32,7 +32,7 @@ record NullBrokerProcess(int port, Process process) implements BrokerProcess {
         String port = stdout.readLine();
         if (port == null) {
             process.destroyForcibly();
-            throw new IOException("the null broker did not start; its log is in " + directory);
+            throw new IOException("Null broker failed to start; see its log in " + directory);
         }
         return new NullBrokerProcess(Integer.parseInt(port), process);
     }

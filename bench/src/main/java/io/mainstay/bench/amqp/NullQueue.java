@@ -123,7 +123,7 @@ final class NullQueue {
             if (settlement == Settlement.ACK) {
                 Check.that(
                         first == settled,
-                        "the null broker takes acknowledgements in order only: %s, not %s",
+                        "the null broker accepts only in-order acks: expected %s, got %s",
                         settled,
                         first);
                 settled = last + 1;

@@ -69,7 +69,7 @@ record PerfTestResult(
             value = matcher.group(1);
         }
         if (value == null) {
-            throw new IOException("PerfTest did not say '" + pattern + "':\n" + output);
+            throw new IOException("PerfTest output does not match '" + pattern + "':\n" + output);
         }
         return Double.parseDouble(value);
     }

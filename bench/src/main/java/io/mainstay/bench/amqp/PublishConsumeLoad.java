@@ -76,7 +76,7 @@ final class PublishConsumeLoad implements AutoCloseable {
                         settled.clear();
                         permits.release(count);
                     },
-                    (tag, multiple) -> System.out.println("a message was refused"));
+                    (tag, multiple) -> System.out.println("Broker nacked a message"));
             channel.confirmSelect();
             byte[] body = new byte[BYTES];
             long startNanos = System.nanoTime();
@@ -91,7 +91,7 @@ final class PublishConsumeLoad implements AutoCloseable {
                 sent++;
             }
         } catch (IOException | InterruptedException e) {
-            throw new IllegalStateException("publishing to " + queue + " failed", e);
+            throw new IllegalStateException("Publishing to " + queue + " failed", e);
         }
     }
 
@@ -107,7 +107,7 @@ final class PublishConsumeLoad implements AutoCloseable {
         }
         if (!confirmed || delivered.get() < sent) {
             throw new IOException(
-                    "%s: %,d of %,d messages came".formatted(queue, delivered.get(), sent));
+                    "Timed out waiting for confirms or deliveries on queue %s: %,d of %,d messages delivered".formatted(queue, delivered.get(), sent));
         }
         return sent;
     }
@@ -117,7 +117,7 @@ final class PublishConsumeLoad implements AutoCloseable {
         try (Channel channel = publisherConnection.createChannel()) {
             channel.queueDelete(queue);
         } catch (Exception e) {
-            System.out.println("queue " + queue + " was not deleted: " + e);
+            System.out.println("Queue " + queue + " could not be deleted: " + e);
         }
         publisherConnection.abort();
         consumerConnection.abort();

@@ -20,7 +20,7 @@ final class PublishOnlyScenario implements AmqpScenario {
 
     @Override
     public void run(BenchBrokerSet brokers, Plan plan) throws Exception {
-        AmqpResultTable.printHeader("publish: 1 KiB, persistent, confirmed, one queue, nobody consumes");
+        AmqpResultTable.printHeader("publish: 1 KiB, persistent, confirmed, one queue, no consumer");
         List<BrokerTarget> targets = brokers.targets();
         List<List<PerfTestResult>> all =
                 SteadyLoadScenario.measure(

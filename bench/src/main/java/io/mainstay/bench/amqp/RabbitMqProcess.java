@@ -94,7 +94,7 @@ record RabbitMqProcess(int port, Process process, int epmdPort) implements Broke
             } catch (IOException notYet) {
                 if (!server.process.isAlive() || System.nanoTime() > deadline) {
                     server.close();
-                    throw new IOException("RabbitMQ did not start; its log: " + log, notYet);
+                    throw new IOException("RabbitMQ failed to start; see its log: " + log, notYet);
                 }
                 TimeUnit.MILLISECONDS.sleep(100);
             }
@@ -123,7 +123,7 @@ record RabbitMqProcess(int port, Process process, int epmdPort) implements Broke
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            System.out.println("RabbitMQ's port mapper may still run: " + e.getMessage());
+            System.out.println("Failed to stop RabbitMQ's port mapper (epmd), which may still be running: " + e.getMessage());
         }
     }
 }

@@ -29,7 +29,7 @@ public record ReplicatedQueueComparison(Path workDirectory, int rounds, int seco
     public void run(List<Integer> ports, DoubleSupplier cpuSeconds) throws Exception {
         if (!nodeOnly && !RabbitMqProcess.isInstalled()) {
             System.out.println(
-                    "queues: install Debian's package rabbitmq-server, name another one's program in RABBITMQ_PROGRAM, or use --node-only");
+                    "Skipping queues: RabbitMQ is not installed. Install Debian's rabbitmq-server package, set RABBITMQ_PROGRAM to another executable, or use --node-only.");
             return;
         }
         List<RabbitMqProcess> rabbits =
@@ -58,7 +58,7 @@ public record ReplicatedQueueComparison(Path workDirectory, int rounds, int seco
             try {
                 sum += rabbit.cpuSeconds();
             } catch (IOException e) {
-                throw new java.io.UncheckedIOException("a RabbitMQ node is gone", e);
+                throw new java.io.UncheckedIOException("Cannot read the CPU time of a RabbitMQ node; its process has exited", e);
             }
         }
         return sum;
@@ -66,8 +66,8 @@ public record ReplicatedQueueComparison(Path workDirectory, int rounds, int seco
 
     private void compare(List<Cluster> clusters, int rate) throws Exception {
         System.out.printf(
-                "%n%d queues with three copies, 1 KiB, persistent and confirmed, %s%n",
-                CLUSTER_SIZE, rate == 0 ? "as fast as it goes" : rate + " messages a second");
+                "%n%d queues with three replicas, 1 KiB, persistent and confirmed, %s%n",
+                CLUSTER_SIZE, rate == 0 ? "unthrottled" : rate + " messages per second");
         double[][] cpu = new double[clusters.size()][rounds];
         double[][] rates = new double[clusters.size()][rounds];
         for (Cluster cluster : clusters) {

@@ -83,7 +83,7 @@ final class RestartableBenchNode implements AutoCloseable {
             node.process().destroy();
         }
         if (!node.process().waitFor(60, TimeUnit.SECONDS)) {
-            throw new IOException("the node does not end; its folder: " + directory);
+            throw new IOException("Node did not exit within 60 s; its directory: " + directory);
         }
         long startNanos = System.nanoTime();
         node = MainstayBrokerProcess.start(launchConfig, directory);

@@ -12,7 +12,7 @@ record TailLatencyGoal(FixedRateAmqpLoad.Latencies classic, Histogram syncMicros
                 latencyMicros(mainstay, 99) <= limitMicros(99)
                         && latencyMicros(mainstay, 99.9) <= limitMicros(99.9)
                         && mainstay.cpuPerMillion() <= classic.cpuPerMillion();
-        return "aim %s: p99 %.1f ms (aim %.1f), p99.9 %.1f ms (%.1f), %.0f CPU-s per million (%.0f)"
+        return "goal %s: p99 %.1f ms (goal %.1f), p99.9 %.1f ms (%.1f), %.0f CPU-s per million (%.0f)"
                 .formatted(
                         met ? "met" : "MISSED",
                         latencyMicros(mainstay, 99) / 1e3,

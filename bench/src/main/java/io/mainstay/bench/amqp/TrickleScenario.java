@@ -38,7 +38,7 @@ final class TrickleScenario implements AmqpScenario {
                     messages * 1e9 / (System.nanoTime() - startNanos),
                     (node.cpuSeconds() - cpuBefore) * 1e6 / messages);
             report(node, heapBefore, messages);
-            System.out.printf("start after kill -9: %s%n", node.restart(true));
+            System.out.printf("restart after kill -9: %s%n", node.restart(true));
             report(node, heapBefore, messages);
         }
     }
@@ -47,7 +47,7 @@ final class TrickleScenario implements AmqpScenario {
             throws Exception {
         long heapGrowth = node.heapBytes() - heapBefore;
         System.out.printf(
-                "heap after a collection: %+,d MB, %,d bytes for each message (up to 64 MiB of them keep the last messages); RSS %,d MiB; on disk %,d MiB%n",
+                "heap after GC: %+,d MB, %,d bytes per message (includes up to 64 MiB of cached recent messages); RSS %,d MiB; on disk %,d MiB%n",
                 heapGrowth / 1_000_000,
                 heapGrowth / messages,
                 node.residentKiB() >> 10,

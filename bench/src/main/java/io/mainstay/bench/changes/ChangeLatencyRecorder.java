@@ -106,7 +106,7 @@ public final class ChangeLatencyRecorder {
             throws IOException, InterruptedException {
         awaitAllSubscribers(timer);
         if (timer.firstSeenNanos() < startNanos) {
-            throw new IOException(timer.id() + " went before its time");
+            throw new IOException(timer.id() + " changed before it was expected to");
         }
         if (recorded) {
             record(first(change), timer.firstSeenNanos() - startNanos);
@@ -120,7 +120,7 @@ public final class ChangeLatencyRecorder {
 
     private static void awaitAllSubscribers(PropagationTimer timer) throws IOException, InterruptedException {
         if (!timer.await(TIMEOUT_NANOS)) {
-            throw new IOException("not everybody knew of " + timer.id() + " after 60 s");
+            throw new IOException("Not all subscribers saw the change of " + timer.id() + " within 60 s");
         }
     }
 }

@@ -31,7 +31,7 @@ final class CountingSubscriber implements RegistryStreamConnection.Listener {
             fullBytes = frame.getSerializedSize();
         } else if (update.getFromRevision() != revision) {
             throw new IOException(
-                    "a delta from %d came to a subscriber at %d"
+                    "Subscriber received a delta from revision %d but is at revision %d"
                             .formatted(update.getFromRevision(), revision));
         }
         for (Instance put : update.getPutList()) {
@@ -53,7 +53,7 @@ final class CountingSubscriber implements RegistryStreamConnection.Listener {
         long replaced = versions.values().stream().filter("new"::equals).count();
         if (versions.size() != instances || replaced != instances) {
             throw new IOException(
-                    "a subscriber knows %d instances, %d of them new, and there are %d"
+                    "Subscriber has %d instances, %d of them of the new version; expected %d, all new"
                             .formatted(versions.size(), replaced, instances));
         }
     }

@@ -96,7 +96,7 @@ public final class EurekaDiscoveryDriver implements DiscoveryDriver {
         int status =
                 http.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
         if (status != expectedStatus) {
-            throw new IOException("Eureka answered " + status);
+            throw new IOException("Eureka responded with status " + status);
         }
     }
 
@@ -134,12 +134,12 @@ public final class EurekaDiscoveryDriver implements DiscoveryDriver {
 
     @Override
     public void registerKillable(String id) {
-        throw new UnsupportedOperationException("Eureka does not see the end of a process");
+        throw new UnsupportedOperationException("Eureka cannot detect a killed process");
     }
 
     @Override
     public long kill(String id) {
-        throw new UnsupportedOperationException("Eureka does not see the end of a process");
+        throw new UnsupportedOperationException("Eureka cannot detect a killed process");
     }
 
     @Override

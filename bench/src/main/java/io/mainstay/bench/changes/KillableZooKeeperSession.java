@@ -39,7 +39,7 @@ final class KillableZooKeeperSession implements AutoCloseable {
         byte[] response = receive();
         // xid 4, zxid 8, error 4
         if (response.length < 16 || (response[12] | response[13] | response[14] | response[15]) != 0) {
-            throw new IOException("ZooKeeper did not create " + path);
+            throw new IOException("ZooKeeper failed to create " + path);
         }
     }
 

@@ -32,7 +32,7 @@ final class RawZooKeeperWatcher implements AutoCloseable {
         this.subscriberId = subscriberId;
         zooKeeper = new ZooKeeper("127.0.0.1:" + port, SESSION_MS, event -> connected.countDown());
         if (!connected.await(60, TimeUnit.SECONDS)) {
-            throw new IOException("no connection to ZooKeeper in 60 s");
+            throw new IOException("Failed to connect to ZooKeeper within 60 s");
         }
         zooKeeper.addWatch(path, this::onEvent, AddWatchMode.PERSISTENT_RECURSIVE);
     }

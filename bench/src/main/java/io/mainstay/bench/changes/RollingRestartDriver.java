@@ -77,7 +77,7 @@ public final class RollingRestartDriver implements AutoCloseable {
             subscriberStreams.add(connection);
             loop.poll(1);
         }
-        pollUntil("first lists", this::isFullyPropagated);
+        pollUntil("initial instance lists", this::isFullyPropagated);
     }
 
     private boolean isFullyPropagated() {
@@ -111,7 +111,7 @@ public final class RollingRestartDriver implements AutoCloseable {
         }
         Result result = frame.getResult();
         if (result.getCode() != Result.Code.DONE) {
-            throw new IOException("a change was answered " + result);
+            throw new IOException("Registry change failed: " + result);
         }
         lastRevision = Math.max(lastRevision, result.getRevision());
         if (result.getRequestId() == DRAIN) {
@@ -133,7 +133,7 @@ public final class RollingRestartDriver implements AutoCloseable {
         while (!condition.isMet()) {
             loop.poll(1);
             if (System.nanoTime() > deadline) {
-                throw new IOException("the %s did not come in 60 s".formatted(description));
+                throw new IOException("Timed out after 60 s waiting for the %s".formatted(description));
             }
         }
     }

@@ -66,7 +66,7 @@ public final class StreamDiscoveryDriver implements DiscoveryDriver {
                             .setSubscribe(Subscribe.newBuilder().setService(service)));
         }
         if (!initialLists.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-            throw new IOException(initialLists.getCount() + " subscribers were told nothing in 60 s");
+            throw new IOException(initialLists.getCount() + " subscribers did not receive the initial instance list within 60 s");
         }
     }
 
@@ -138,7 +138,7 @@ public final class StreamDiscoveryDriver implements DiscoveryDriver {
         long startNanos = System.nanoTime();
         connection.send(frame);
         if (!done.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-            throw new IOException("no answer in 60 s", readFailure);
+            throw new IOException("No response from the node within 60 s", readFailure);
         }
         return startNanos;
     }

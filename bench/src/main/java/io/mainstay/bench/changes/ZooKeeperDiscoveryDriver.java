@@ -72,7 +72,7 @@ public final class ZooKeeperDiscoveryDriver implements DiscoveryDriver {
                         "127.0.0.1:" + port, timeoutMs, CONNECT_MS, RETRY);
         curator.start();
         if (!curator.blockUntilConnected(60, TimeUnit.SECONDS)) {
-            throw new IOException("no connection to ZooKeeper in 60 s");
+            throw new IOException("Failed to connect to ZooKeeper within 60 s");
         }
         return curator;
     }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 @Command(
         name = "coordination",
         description =
-                "Znodes beside a ZooKeeper: the same frames, the same Java and heap, both with fsync.",
+                "Compare znode operations with Apache ZooKeeper, using the same frames, JVM and heap size, both with fsync.",
         mixinStandardHelpOptions = true)
 public final class CoordinationBench implements Callable<Integer> {
 
@@ -37,55 +37,55 @@ public final class CoordinationBench implements Callable<Integer> {
     @Option(names = "--bench-classpath", required = true, hidden = true)
     private String benchClasspath = "";
 
-    @Option(names = "--rounds", description = "turns of each server (default: ${DEFAULT-VALUE})")
+    @Option(names = "--rounds", description = "Number of rounds per server (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
 
-    @Option(names = "--seconds", description = "of each measurement (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE})")
     private int seconds = 5;
 
     @Option(
             names = "--warm-up",
-            description = "seconds of each case before it is measured (default: ${DEFAULT-VALUE})")
+            description = "Warm-up seconds before each case (default: ${DEFAULT-VALUE})")
     private int warmUp = 5;
 
     @Option(
             names = "--clients",
             split = ",",
-            description = "numbers of them (default: ${DEFAULT-VALUE})")
+            description = "Client counts to measure (default: ${DEFAULT-VALUE})")
     private List<Integer> clients = List.of(1, 16);
 
     @Option(
             names = "--windows",
             split = ",",
-            description = "requests of one client under way (default: ${DEFAULT-VALUE})")
+            description = "In-flight requests per client (default: ${DEFAULT-VALUE})")
     private List<Integer> windows = List.of(1, 32);
 
     @Option(
             names = "--bytes",
             description =
-                    "of a znode's data; 60,000 at most with --bare (default: ${DEFAULT-VALUE})")
+                    "Data size of a znode; at most 60,000 with --bare (default: ${DEFAULT-VALUE})")
     private int bytes = ZnodeLoad.DEFAULT_BYTES;
 
     @Option(
             names = "--bare",
             description =
-                    "a third server takes its turns, which only syncs and answers: what no server gets below")
+                    "Also measure a minimal server that only syncs and responds, as a lower bound")
     private boolean bare;
 
     @Option(
             names = "--only",
             split = ",",
             description =
-                    "create, set, get; watchers: a change that many are told of; locks: Curator's; large: a tree of very many znodes; leader: three servers, one is killed (default: the first three)")
+                    "Scenarios to run: create, set, get; watchers (one change with many watchers); locks (Curator's lock recipe); large (a very large tree); leader (three servers, with the leader killed) (default: the first three)")
     private List<String> only = OPERATIONS;
 
     @Option(
             names = "--watchers",
             split = ",",
-            description = "numbers of them (default: ${DEFAULT-VALUE})")
+            description = "Watcher counts to measure (default: ${DEFAULT-VALUE})")
     private List<Integer> watchers = List.of(100, 1_000, 10_000);
 
-    @Option(names = "--znodes", description = "of the large tree (default: ${DEFAULT-VALUE})")
+    @Option(names = "--znodes", description = "Number of znodes in the large tree (default: ${DEFAULT-VALUE})")
     private int znodes = 1_000_000;
 
     @Override
@@ -93,7 +93,7 @@ public final class CoordinationBench implements Callable<Integer> {
         Path workDirectory = Files.createTempDirectory("mainstay-bench");
         List<ServerProcess> servers = new ArrayList<>();
         try {
-            System.out.println("starting the servers; their logs: " + workDirectory);
+            System.out.println("Starting the servers; logs: " + workDirectory);
             if (only.stream().anyMatch(operation -> !operation.equals("leader"))) {
                 servers.add(startNode(workDirectory));
                 Path data = Files.createDirectories(workDirectory.resolve("zookeeper"));
@@ -154,8 +154,8 @@ public final class CoordinationBench implements Callable<Integer> {
                 "clients",
                 "window",
                 "server",
-                "each s",
-                "CPU us each",
+                "ops/s",
+                "CPU us/op",
                 "p50 us",
                 "p99 us",
                 "p99.9 us");
@@ -175,7 +175,7 @@ public final class CoordinationBench implements Callable<Integer> {
                 }
             }
         }
-        medians.print("CPU us each");
+        medians.print("CPU us/op");
     }
 
     private ServerProcess startNode(Path workDirectory) throws IOException, InterruptedException {

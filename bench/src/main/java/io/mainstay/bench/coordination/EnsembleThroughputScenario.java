@@ -32,7 +32,7 @@ record EnsembleThroughputScenario(int seconds, int warmUp, int rounds) {
                 }
             }
         }
-        medians.print("CPU us each");
+        medians.print("CPU us/op");
     }
 
     private double measure(BenchEnsemble ensemble, String operation) throws Exception {
@@ -41,7 +41,7 @@ record EnsembleThroughputScenario(int seconds, int warmUp, int rounds) {
         ZnodeLoad.Result result = new ZnodeLoad(operation, CLIENTS, 1, seconds).run(port);
         double cpuMicrosPerRequest = (ensemble.cpuSeconds() - before) * 1e6 / result.requests();
         System.out.printf(
-                "%-9s %-7s %,9.0f each s %10.1f CPU us each, of all three%n",
+                "%-9s %-7s %,9.0f ops/s %10.1f CPU us/op, summed over three servers%n",
                 ensemble.name(), operation, result.requests() / result.seconds(), cpuMicrosPerRequest);
         return cpuMicrosPerRequest;
     }

@@ -30,7 +30,7 @@ record LargeTreeScenario(String java, int znodes, int seconds) {
                 "server",
                 "heap MiB",
                 "sets/s",
-                "CPU us each",
+                "CPU us/op",
                 "p50 us",
                 "p99 us",
                 "p99.9 us",

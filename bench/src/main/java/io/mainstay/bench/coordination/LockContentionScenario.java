@@ -22,8 +22,8 @@ record LockContentionScenario(List<Integer> contenders, int seconds, int rounds)
     private static final String PATH = "/lock";
 
     void run(List<ServerProcess> servers) throws Exception {
-        System.out.printf("%na lock by Curator's recipe%n");
-        System.out.printf("%-9s %10s %9s %12s%n", "server", "contenders", "each s", "CPU us each");
+        System.out.printf("%nlock contention with Curator's recipe%n");
+        System.out.printf("%-9s %10s %9s %12s%n", "server", "contenders", "locks/s", "CPU us/lock");
         for (int count : contenders) {
             for (int round = 0; round < rounds; round++) {
                 for (ServerProcess server : servers) {

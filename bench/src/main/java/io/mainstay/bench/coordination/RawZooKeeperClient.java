@@ -131,7 +131,7 @@ final class RawZooKeeperClient implements AutoCloseable {
         int error = in.readInt();
         in.skipNBytes(length - 2 * Integer.BYTES - Long.BYTES);
         if (error != 0) {
-            throw new IOException("a request was answered with error " + error);
+            throw new IOException("Request failed with ZooKeeper error code " + error);
         }
     }
 

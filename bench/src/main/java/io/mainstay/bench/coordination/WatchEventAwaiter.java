@@ -43,7 +43,7 @@ final class WatchEventAwaiter implements AutoCloseable {
                 LockSupport.parkNanos(POLL_INTERVAL_NANOS);
                 last = System.nanoTime();
                 if (last - startNanos > TIMEOUT_NANOS) {
-                    throw new IOException("a session was not told of a change");
+                    throw new IOException("Timed out waiting for a session's watch event");
                 }
             }
         }
@@ -53,10 +53,10 @@ final class WatchEventAwaiter implements AutoCloseable {
     private boolean tryReadEvent(RawZooKeeperClient session) throws IOException {
         int bytes = session.channel().read(event.clear());
         if (bytes < 0) {
-            throw new EOFException("a session ended");
+            throw new EOFException("Server closed the connection of a watching session");
         }
         if (bytes > 0 && (bytes < Integer.BYTES || event.getInt(0) + Integer.BYTES != bytes)) {
-            throw new IOException("something else came than one event");
+            throw new IOException("Expected exactly one watch event, but received other data");
         }
         return bytes > 0;
     }

@@ -28,14 +28,14 @@ record WatchFanOutScenario(List<Integer> counts, int rounds) {
     void run(List<ServerProcess> servers) throws Exception {
         System.out.printf("%none change that many sessions watch%n");
         System.out.printf(
-                "%-9s %9s %14s %12s%n", "server", "watchers", "last told ms", "CPU us each");
+                "%-9s %9s %14s %12s%n", "server", "watchers", "last event ms", "CPU us/watch");
         RoundMedians medians = new RoundMedians();
         for (int count : counts) {
             for (ServerProcess server : servers) {
                 run(server, count, medians);
             }
         }
-        medians.print("ms until the last is told");
+        medians.print("ms until the last watcher is notified");
     }
 
     private void run(ServerProcess server, int count, RoundMedians medians) throws Exception {

@@ -49,7 +49,7 @@ final class ZooKeeperFailoverScenario {
             writer.interrupt();
             writer.join();
             System.out.printf(
-                    "%-9s its leader is killed: no change for %,d ms; %d sessions ended%n",
+                    "%-9s leader killed: writes unavailable for %,d ms; %d sessions expired%n",
                     ensemble.name(), longestGapNanos.get() / 1_000_000, expiredSessions.get());
             ensemble.restart(leader);
         }

@@ -31,7 +31,7 @@ record BenchGatewayProcess(String name, int port, Process process) implements Au
         while (!isListening(port)) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
                 process.destroyForcibly();
-                throw new IOException(name + " did not start; its log: " + log);
+                throw new IOException(name + " failed to start; see its log: " + log);
             }
             Thread.sleep(50);
         }

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 @Command(
         name = "gateway",
         description =
-                "A node beside nginx, HAProxy and Spring Cloud Gateway, loaded by wrk. Needs Debian's packages nginx-light, haproxy and wrk.",
+                "Compare a node with nginx, HAProxy and Spring Cloud Gateway under wrk load. Requires the Debian packages nginx-light, haproxy and wrk.",
         mixinStandardHelpOptions = true)
 public final class GatewayBench implements Callable<Integer> {
 
@@ -40,21 +40,21 @@ public final class GatewayBench implements Callable<Integer> {
     @Option(
             names = "--routes",
             split = ",",
-            description = "how many there are (default: ${DEFAULT-VALUE})")
+            description = "Route counts to measure (default: ${DEFAULT-VALUE})")
     private List<Integer> routes = List.of(1, 10_000);
 
-    @Option(names = "--rounds", description = "turns of each (default: ${DEFAULT-VALUE})")
+    @Option(names = "--rounds", description = "Number of rounds per gateway (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
 
-    @Option(names = "--seconds", description = "of one load (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", description = "Duration of each load in seconds (default: ${DEFAULT-VALUE})")
     private int seconds = 3;
 
     @Option(
             names = "--warm-up",
-            description = "seconds before the first (default: ${DEFAULT-VALUE})")
+            description = "Warm-up seconds before the first round (default: ${DEFAULT-VALUE})")
     private int warmUp = 20;
 
-    @Option(names = "--no-peer", description = "without Spring Cloud Gateway")
+    @Option(names = "--no-peer", description = "Skip Spring Cloud Gateway")
     private boolean withoutPeer;
 
     @Override
@@ -202,7 +202,7 @@ public final class GatewayBench implements Callable<Integer> {
         line.append(
                 String.format(
                         Locale.ROOT,
-                        "%-22s %-7s %7.1f CPU-us a request, %,7d requests/s",
+                        "%-22s %-7s %7.1f CPU-us per request, %,7d requests/s",
                         proxy.name(),
                         path,
                         count == 0 ? Double.NaN : cpuSeconds * 1e6 / count,

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 @Command(
         name = "kernel",
         description =
-                "Commands through the log of one voter, in turn with bare appends and syncs, and of three.",
+                "Measure raft log throughput with one voter, compared with raw appends and syncs, and with three voters.",
         mixinStandardHelpOptions = true)
 public final class KernelBench implements Callable<Integer> {
 
@@ -28,21 +28,21 @@ public final class KernelBench implements Callable<Integer> {
 
     @Option(
             names = "--dir",
-            description = "directory on the disk to measure (default: a new one in java.io.tmpdir)")
+            description = "Directory on the disk to measure (default: a new one in java.io.tmpdir)")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
-    @Option(names = "--rounds", description = "windows of each kind (default: ${DEFAULT-VALUE})")
+    @Option(names = "--rounds", description = "Number of rounds per shape (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
 
-    @Option(names = "--seconds", description = "length of a window (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE})")
     private int seconds = 5;
 
     @Option(
             names = "--start-mib",
-            description = "log to start from, in MiB; 0 leaves it out (default: ${DEFAULT-VALUE})")
+            description = "Log size in MiB for the startup measurement; 0 skips it (default: ${DEFAULT-VALUE})")
     private int startMib = 1024;
 
-    @Option(names = "--only", description = "measure only shapes whose name contains this")
+    @Option(names = "--only", description = "Measure only shapes whose name contains this string")
     private String only = "";
 
     @Option(
@@ -50,7 +50,7 @@ public final class KernelBench implements Callable<Integer> {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "three voters in this process over loopback (default: ${DEFAULT-VALUE})")
+            description = "Also measure three voters in this process, connected over loopback (default: ${DEFAULT-VALUE})")
     private boolean voters = true;
 
     private record CommandShape(String name, int payloadBytes, int inFlight, int groups) {}
@@ -171,7 +171,7 @@ public final class KernelBench implements Callable<Integer> {
         double cpu = ThroughputResult.processCpuSeconds();
         try (SingleVoterKernel kernel = new SingleVoterKernel(data, Long.MAX_VALUE)) {
             System.out.printf(
-                    "start from %,d MiB of log without a snapshot: %.2f s, %.2f CPU-s%n",
+                    "startup with %,d MiB of log and no snapshot: %.2f s, %.2f CPU-s%n",
                     kernel.journalBytes() >> 20,
                     (System.nanoTime() - startNanos) / 1e9,
                     ThroughputResult.processCpuSeconds() - cpu);

@@ -56,7 +56,7 @@ final class ProposalLoad {
         window.acquire(inFlight);
         double seconds = (System.nanoTime() - start) / 1e9;
         if (failed.get() > 0) {
-            throw new IllegalStateException(failed + " commands were refused: no figure");
+            throw new IllegalStateException(failed + " commands were not applied, so the measurement is invalid");
         }
         return new ThroughputResult(proposed, payloadBytes, seconds, ThroughputResult.processCpuSeconds() - cpuBefore);
     }

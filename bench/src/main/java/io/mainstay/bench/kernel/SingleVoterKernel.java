@@ -32,7 +32,7 @@ final class SingleVoterKernel implements AutoCloseable {
         groups = RaftGroups.open(config, platform, journal, id -> List.of(new CountingMachine()));
         groups.start();
         if (!groups.awaitReady(Duration.ofMinutes(5))) {
-            throw new IOException("the raft groups were not ready within five minutes");
+            throw new IOException("Raft groups were not ready within five minutes");
         }
     }
 

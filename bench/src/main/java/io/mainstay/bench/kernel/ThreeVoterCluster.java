@@ -81,7 +81,7 @@ final class ThreeVoterCluster implements AutoCloseable {
             }
             Thread.sleep(10);
         }
-        throw new IllegalStateException("no leader within a minute");
+        throw new IllegalStateException("No leader was elected within one minute");
     }
 
     @Override

@@ -42,7 +42,7 @@ record BenchServerSet(String name, List<ServerProcess> members) {
         }
         if (failure != null) {
             members.forEach(ServerProcess::close);
-            throw new IOException("a server did not start", failure);
+            throw new IOException("A server failed to start", failure);
         }
         return new BenchServerSet(members.getFirst().name(), members);
     }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 @Command(
         name = "kafka",
         description =
-                "Topics beside a Kafka broker, which answers before it syncs, and one that syncs as the node does.",
+                "Compare topics with two Kafka brokers: one that acks before it syncs, and one that syncs first, like the node.",
         mixinStandardHelpOptions = true)
 public final class KafkaBench implements Callable<Integer> {
 
@@ -46,62 +46,62 @@ public final class KafkaBench implements Callable<Integer> {
     @Option(names = "--peer-classpath", required = true, hidden = true)
     private String peerClasspath = "";
 
-    @Option(names = "--rounds", description = "turns of each server (default: ${DEFAULT-VALUE})")
+    @Option(names = "--rounds", description = "Number of rounds per server (default: ${DEFAULT-VALUE})")
     private int rounds = 2;
 
-    @Option(names = "--seconds", description = "of each measurement (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE})")
     private int seconds = 8;
 
     @Option(
             names = "--warm-up",
             description =
-                    "seconds of writes of each size before anything is measured, and half as many of reads and of both (default: ${DEFAULT-VALUE})")
+                    "Warm-up seconds of writes per record size; reads and the mixed load get half as long (default: ${DEFAULT-VALUE})")
     private int warmUp = 15;
 
     @Option(
             names = "--sizes",
             split = ",",
-            description = "bytes of a record (default: ${DEFAULT-VALUE})")
+            description = "Record sizes in bytes (default: ${DEFAULT-VALUE})")
     private List<Integer> sizes = List.of(100, RECORD_BYTES);
 
-    @Option(names = "--partitions", description = "of each topic (default: ${DEFAULT-VALUE})")
+    @Option(names = "--partitions", description = "Partitions per topic (default: ${DEFAULT-VALUE})")
     private int partitions = 6;
 
     @Option(
             names = "--only",
             split = ",",
             description =
-                    "write: records in, then out; both: in and out at the same time; catch-up: a long topic from its beginning; partitions: a lone record before and after there are very many partitions (default: all)")
+                    "Scenarios to run: write (produce, then consume); both (produce and consume concurrently); catch-up (read a large topic from the beginning); partitions (single-record latency with few and with very many partitions) (default: all)")
     private List<String> only = List.of("write", "both", "catch-up", "partitions");
 
     @Option(
             names = "--catch-up-mib",
-            description = "size of the long topic (default: ${DEFAULT-VALUE})")
+            description = "Topic size in MiB for the catch-up scenario (default: ${DEFAULT-VALUE})")
     private int catchUpMib = 1_024;
 
-    @Option(names = "--many", description = "very many partitions (default: ${DEFAULT-VALUE})")
+    @Option(names = "--many", description = "Number of partitions for the partitions scenario (default: ${DEFAULT-VALUE})")
     private int manyPartitionCount = 10_000;
 
-    @Option(names = "--short", description = "all of it, small, in about two minutes")
+    @Option(names = "--short", description = "Run a scaled-down version that takes about two minutes")
     private boolean isShort;
 
-    @Option(names = "--node-only", description = "without Kafka's brokers")
+    @Option(names = "--node-only", description = "Skip the Kafka brokers")
     private boolean nodeOnly;
 
     @Option(
             names = "--cluster",
             description =
-                    "three nodes beside three brokers, with three replicas of each partition; CPU is that of all three")
+                    "Compare three nodes with three brokers, with three replicas per partition; CPU time is summed over all three")
     private boolean cluster;
 
-    @Option(names = "--no-flushing", description = "without the brokers that sync each write")
+    @Option(names = "--no-flushing", description = "Skip the Kafka brokers that sync every write")
     private boolean noFlushing;
 
     @Option(
             names = "--baseline",
             paramLabel = "JAR",
             description =
-                    "lib/mainstay-server-VERSION.jar of another release, to measure beside this one")
+                    "The lib/mainstay-server-VERSION.jar of another release, to compare with this one")
     private String baseline = "";
 
     private int topicCounter;
@@ -119,7 +119,7 @@ public final class KafkaBench implements Callable<Integer> {
         List<BenchServerSet> servers = new ArrayList<>();
         int count = cluster ? 3 : 1;
         try {
-            System.out.println("starting the servers; their logs: " + workDirectory);
+            System.out.println("Starting the servers; logs: " + workDirectory);
             servers.add(BenchServerSet.startNodes(java, serverClasspath, workDirectory, count));
             if (!baseline.isEmpty()) {
                 BenchServerSet other = BenchServerSet.startNodes(java, baseline, workDirectory.resolve("baseline"), count);
@@ -293,8 +293,8 @@ public final class KafkaBench implements Callable<Integer> {
 
     private void measureManyPartitions(List<KafkaLoadClient> clients) throws Exception {
         System.out.printf(
-                "%na record alone, of 100 bytes, to a consumer that waits for it%n%-16s %12s %12s %12s %9s %9s %12s%n",
-                "server", "partitions", "it reads", "records/s", "p50 ms", "p99 ms", "CPU us each");
+                "%nlatency of a single 100-byte record to a waiting consumer%n%-16s %12s %12s %12s %9s %9s %12s%n",
+                "server", "partitions", "assigned", "records/s", "p50 ms", "p99 ms", "CPU us/rec");
         for (KafkaLoadClient client : clients) {
             List<String> small = List.of(createTopic(client, partitions));
             // Compiled code is what is compared.

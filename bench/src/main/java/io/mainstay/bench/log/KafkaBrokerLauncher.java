@@ -88,7 +88,7 @@ final class KafkaBrokerLauncher {
                         .redirectOutput(log.toFile())
                         .start();
         if (formatting.waitFor() != 0) {
-            throw new IOException("Kafka's storage was not made: " + Files.readString(log));
+            throw new IOException("Failed to format Kafka's storage: " + Files.readString(log));
         }
         List<String> command = ServerProcess.jvmCommand(java, classpath);
         // Otherwise it would tell of each partition.

@@ -71,7 +71,7 @@ record KafkaLoadClient(BenchServerSet server) {
             while (!hasReplicas(admin, count)) {
                 if (System.nanoTime() - deadline > 0) {
                     throw new IOException(
-                            server.name() + " has not " + count + " replicas in sync");
+                            server.name() + " did not reach " + count + " in-sync replicas within 3 minutes");
                 }
                 Thread.sleep(POLL_TIMEOUT);
             }
@@ -267,7 +267,7 @@ record KafkaLoadClient(BenchServerSet server) {
         void throwIfAny(BenchServerSet server, long records) {
             if (count.get() > 0) {
                 throw new IllegalStateException(
-                        "%s refused %d of %d records"
+                        "%s rejected %d of %d records"
                                 .formatted(server.name(), count.get(), records),
                         first.get());
             }

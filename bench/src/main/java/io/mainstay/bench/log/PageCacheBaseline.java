@@ -46,7 +46,7 @@ final class PageCacheBaseline {
             }
             long read = reader.join();
             if (read != bytes) {
-                throw new IOException("%d of %d bytes were read".formatted(read, bytes));
+                throw new IOException("Received only %d of %d bytes".formatted(read, bytes));
             }
             return (System.nanoTime() - startNanos) / 1e9;
         } finally {

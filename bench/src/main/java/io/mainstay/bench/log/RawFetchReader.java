@@ -74,7 +74,7 @@ final class RawFetchReader {
     /// Moves `partitionRequest` behind the whole batches; returns their bytes.
     private static long advance(PartitionData partitionData, FetchPartition partitionRequest) throws IOException {
         if (partitionData.errorCode() != 0) {
-            throw new IOException("a fetch was answered with error " + partitionData.errorCode());
+            throw new IOException("Fetch failed with Kafka error code " + partitionData.errorCode());
         }
         long bytes = 0;
         for (RecordBatch batch : FetchResponse.recordsOrFail(partitionData).batches()) {
@@ -100,7 +100,7 @@ final class RawFetchReader {
         in.clear().limit(bytes);
         while (in.hasRemaining()) {
             if (socket.read(in) < 0) {
-                throw new EOFException("the server closed the connection");
+                throw new EOFException("Server closed the connection");
             }
         }
         return in.flip();

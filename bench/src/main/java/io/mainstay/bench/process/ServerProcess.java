@@ -106,7 +106,7 @@ public record ServerProcess(String name, Process process, int port, List<String>
             }
         }
         process.destroyForcibly();
-        throw new IOException(name + " did not start: " + Files.readString(log));
+        throw new IOException(name + " failed to start: " + Files.readString(log));
     }
 
     /// The same server with the same data, after a kill.

@@ -56,8 +56,8 @@ final class ChangePropagationScenario implements RegistryScenario {
     @Override
     public void run(List<RegistryTarget> targets, int rounds) throws Exception {
         System.out.printf(
-                "%nOne service of 20 instances: ms from a change until the first and the last subscriber know; up to %d changes of a kind%n"
-                        + "in %d turns. A kill is the end of a connection, with no grace; a silence is counted from the end of a lease of %d ms.%n",
+                "%nOne service with 20 instances: ms from a change until the first and the last subscriber see it; up to %d changes of each kind%n"
+                        + "in %d rounds. 'kill' closes the connection, with no grace period; 'silence' is measured from the expiry of a %d ms lease.%n",
                 changes, rounds, LEASE_MS);
         Path data = Files.createDirectories(workDirectory.resolve("zookeeper"));
         try (RegistryTarget zooKeeper =
@@ -145,7 +145,7 @@ final class ChangePropagationScenario implements RegistryScenario {
             for (Change change : Change.values()) {
                 long p99 = recorder.last(change).getValueAtPercentile(99);
                 GoalReporter.print(
-                        "the last of 1,000 subscribers knows of a "
+                        "the last of 1,000 subscribers sees a "
                                 + change.name().toLowerCase(Locale.ROOT)
                                 + " within 100 ms at p99",
                         p99 <= GOAL_MICROS,

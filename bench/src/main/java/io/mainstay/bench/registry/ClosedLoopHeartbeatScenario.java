@@ -50,7 +50,7 @@ final class ClosedLoopHeartbeatScenario implements RegistryScenario {
     @Override
     public void run(List<RegistryTarget> targets, int rounds) throws Exception {
         System.out.printf(
-                "%n%,d instances of %d services, beats in a closed loop over %d connections%n",
+                "%n%,d instances of %d services, heartbeats in a closed loop over %d connections%n",
                 instances, services, CONNECTIONS);
         for (RegistryTarget target : targets) {
             if (target.isRegistry()) {
@@ -91,7 +91,7 @@ final class ClosedLoopHeartbeatScenario implements RegistryScenario {
         }
         double floor = median(cpu[0]);
         System.out.printf(
-                "%-24s %12s %16s %10s%n", "server", "beats/s", "CPU-s/million", "of floor");
+                "%-24s %12s %16s %10s%n", "server", "heartbeats/s", "CPU-s/million", "of floor");
         for (int i = 0; i < targets.size(); i++) {
             System.out.printf(
                     "%-24s %,12.0f %16.1f %10.2f%n",
@@ -103,9 +103,9 @@ final class ClosedLoopHeartbeatScenario implements RegistryScenario {
         if (result.failed() > 0) {
             throw new InvalidRunException(
                     target.name()
-                            + " answered "
+                            + " responded to "
                             + result.failed()
-                            + " beats with another status than 200");
+                            + " heartbeats with a status other than 200");
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 @Command(
         name = "cluster",
         description =
-                "A cluster of three nodes beside one node, three Spring Eureka peers and three"
+                "Compare a three-node cluster with one node, three Spring Eureka peers and three"
                         + " RabbitMQ nodes.",
         mixinStandardHelpOptions = true)
 public final class ClusterBench implements Callable<Integer> {
@@ -42,39 +42,39 @@ public final class ClusterBench implements Callable<Integer> {
     @Option(names = "--peer-classpath", required = true, hidden = true)
     private String peerClasspath = "";
 
-    @Option(names = "--rounds", description = "turns of each side (default: ${DEFAULT-VALUE})")
+    @Option(names = "--rounds", description = "Number of rounds per deployment (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
 
-    @Option(names = "--instances", description = "that beat (default: ${DEFAULT-VALUE})")
+    @Option(names = "--instances", description = "Number of instances that send heartbeats (default: ${DEFAULT-VALUE})")
     private int instances = 1_000;
 
-    @Option(names = "--beats", description = "of each turn (default: ${DEFAULT-VALUE})")
+    @Option(names = "--beats", description = "Heartbeats per round (default: ${DEFAULT-VALUE})")
     private int heartbeats = 60_000;
 
-    @Option(names = "--registrations", description = "of each turn (default: ${DEFAULT-VALUE})")
+    @Option(names = "--registrations", description = "Registrations per round (default: ${DEFAULT-VALUE})")
     private int registrations = 3_000;
 
-    @Option(names = "--idle-seconds", description = "to look at (default: ${DEFAULT-VALUE})")
+    @Option(names = "--idle-seconds", description = "Duration of the idle measurement in seconds (default: ${DEFAULT-VALUE})")
     private int idleSeconds = 20;
 
     @Option(
             names = "--queue-seconds",
-            description = "of each load of queues (default: ${DEFAULT-VALUE})")
+            description = "Duration of each queue load in seconds (default: ${DEFAULT-VALUE})")
     private int queueSeconds = 20;
 
-    @Option(names = "--kills", description = "of nodes, in turn (default: ${DEFAULT-VALUE})")
+    @Option(names = "--kills", description = "Number of node kills, rotating through the nodes (default: ${DEFAULT-VALUE})")
     private int kills = 6;
 
-    @Option(names = "--only", split = ",", description = "idle, load, queues, kill (default: all)")
+    @Option(names = "--only", split = ",", description = "Scenarios to run: idle, load, queues, kill (default: all)")
     private List<String> only = List.of();
 
-    @Option(names = "--node-only", description = "queues without RabbitMQ")
+    @Option(names = "--node-only", description = "Skip RabbitMQ in the queues scenario")
     private boolean nodeOnly;
 
     @Override
     public Integer call() throws Exception {
         Path workDirectory = Files.createTempDirectory("mainstay-bench");
-        System.out.println("starting the servers; their logs: " + workDirectory);
+        System.out.println("Starting the servers; logs: " + workDirectory);
         List<RegistryDeployment> deployments = new ArrayList<>();
         try (MainstayBenchCluster cluster = new MainstayBenchCluster(CLUSTER_SIZE, java, serverClasspath, workDirectory)) {
             RegistryTarget singleNode =
@@ -106,7 +106,7 @@ public final class ClusterBench implements Callable<Integer> {
             }
             return 0;
         } catch (RegistryScenario.InvalidRunException e) {
-            System.out.println("this run is void: " + e.getMessage());
+            System.out.println("Invalid run: " + e.getMessage());
             return 1;
         } finally {
             deployments.forEach(RegistryDeployment::close);
@@ -154,7 +154,7 @@ public final class ClusterBench implements Callable<Integer> {
 
     private void measureIdle(List<RegistryDeployment> deployments) throws IOException, InterruptedException {
         TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
-        System.out.printf("%nnobody asks for anything: percent of a core for each node%n");
+        System.out.printf("%nidle CPU usage per node, in percent of a core%n");
         List<RegistryTarget> all = deployments.stream().flatMap(deployment -> deployment.servers().stream()).toList();
         List<Double> before = new ArrayList<>();
         for (RegistryTarget node : all) {
@@ -193,10 +193,10 @@ public final class ClusterBench implements Callable<Integer> {
             }
         }
         System.out.printf(
-                "%n%,d instances that beat at all servers of a side, and %,d registrations there:"
-                        + " for each CPU-second of all servers%n",
+                "%nheartbeats of %,d instances and %,d registrations, spread over all servers of a deployment:"
+                        + " operations per CPU-second of all servers%n",
                 instances, registrations);
-        System.out.printf("%-28s %12s %14s%n", "", "beats", "registrations");
+        System.out.printf("%-28s %12s %14s%n", "", "heartbeats", "registrations");
         for (int i = 0; i < deployments.size(); i++) {
             System.out.printf(
                     "%-28s %,12.0f %,14.0f%n",

@@ -22,7 +22,7 @@ final class DeltaVisibilityScenario implements RegistryScenario {
     @Override
     public void run(List<RegistryTarget> targets, int rounds) throws Exception {
         System.out.printf(
-                "%n%d registrations: milliseconds until a delta shows them, asked for every 5 ms%n",
+                "%n%d registrations: milliseconds until they appear in a delta, polled every 5 ms%n",
                 CHANGES);
         System.out.printf("%-24s %10s %10s %10s%n", "server", "p50", "p99", "max");
         for (RegistryTarget target : RegistryScenario.registries(targets)) {
@@ -47,7 +47,7 @@ final class DeltaVisibilityScenario implements RegistryScenario {
             while (registered < CHANGES || !acknowledged.isEmpty()) {
                 if (System.nanoTime() > deadline) {
                     throw new InvalidRunException(
-                            target.name() + " did not show " + acknowledged.keySet());
+                            target.name() + " timed out before its delta contained " + acknowledged.keySet());
                 }
                 if (registered < CHANGES && System.nanoTime() >= nextChange) {
                     String id = "change-" + registered++ + "-";

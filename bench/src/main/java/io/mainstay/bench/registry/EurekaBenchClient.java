@@ -52,10 +52,7 @@ final class EurekaBenchClient implements AutoCloseable {
                             });
         }
         permits.acquire(MAX_IN_FLIGHT);
-        String answer = lastError.get();
-        if (answer != null) {
-            throw new IOException("a registration was answered: " + answer);
-        }
+        String error = lastError.get(); if (error != null) { throw new IOException("Registration failed: " + error); }
     }
 
     void register(String app, String id, int leaseSeconds)
@@ -65,7 +62,7 @@ final class EurekaBenchClient implements AutoCloseable {
                         registration(app, id, leaseSeconds), HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() != 204) {
             throw new IOException(
-                    "register was answered " + response.statusCode() + " " + response.body());
+                    "Registration failed with status " + response.statusCode() + " " + response.body());
         }
     }
 
@@ -109,7 +106,7 @@ final class EurekaBenchClient implements AutoCloseable {
                         .build();
         HttpResponse<byte[]> response = http.send(request, HttpResponse.BodyHandlers.ofByteArray());
         if (response.statusCode() != 200) {
-            throw new IOException(path + " was answered " + response.statusCode());
+            throw new IOException(path + " failed with status " + response.statusCode());
         }
         return response.body();
     }

@@ -71,7 +71,7 @@ final class EurekaHeartbeatConnection implements AutoCloseable {
     /// Reads what came; when it is the whole answer, [#waiting] is false after.
     void receive() throws IOException {
         if (channel.read(in) < 0) {
-            throw new IOException("the server closed the connection");
+            throw new IOException("Server closed the connection");
         }
         int headerEnd = find(HEADER_END);
         if (headerEnd < 0) {

@@ -50,7 +50,7 @@ final class EurekaHeartbeatLoad implements AutoCloseable {
         long waiting = connections.size();
         while (waiting > 0) {
             if (selector.select(RESPONSE_TIMEOUT_MS) == 0) {
-                throw new IOException("no answer for 10 s");
+                throw new IOException("No heartbeat response for 10 s");
             }
             var keys = selector.selectedKeys().iterator();
             while (keys.hasNext()) {
@@ -94,7 +94,7 @@ final class EurekaHeartbeatLoad implements AutoCloseable {
         while (connections.stream().anyMatch(EurekaHeartbeatConnection::isWaiting)) {
             receive(100);
             if (System.nanoTime() > deadline) {
-                throw new IOException("no answer for 10 s");
+                throw new IOException("No heartbeat response for 10 s");
             }
         }
         return totalsSince(before, skipped);

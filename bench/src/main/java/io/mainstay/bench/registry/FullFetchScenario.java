@@ -25,7 +25,7 @@ final class FullFetchScenario implements RegistryScenario {
     @Override
     public void run(List<RegistryTarget> targets, int rounds) throws Exception {
         System.out.printf(
-                "%n%d pollers read everything (JSON, gzip) while ten instances a second come%n",
+                "%n%d pollers fetch the full registry (JSON, gzip) while ten instances register per second%n",
                 POLLERS);
         System.out.printf(
                 "%-24s %10s %14s %10s %10s%n",

@@ -6,6 +6,6 @@ final class GoalReporter {
     private GoalReporter() {}
 
     static void print(String goal, boolean met, String measured) {
-        System.out.printf("aim %s: %s (%s)%n", met ? "met" : "MISSED", goal, measured);
+        System.out.printf("goal %s: %s (%s)%n", met ? "met" : "MISSED", goal, measured);
     }
 }

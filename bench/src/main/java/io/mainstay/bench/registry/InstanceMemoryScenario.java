@@ -21,9 +21,9 @@ final class InstanceMemoryScenario implements RegistryScenario {
 
     @Override
     public void run(List<RegistryTarget> targets, int rounds) throws Exception {
-        System.out.printf("%nMemory of an instance, from %,d to %,d of them%n", FIRST_COUNT, SECOND_COUNT);
+        System.out.printf("%nMemory per instance, from %,d to %,d instances%n", FIRST_COUNT, SECOND_COUNT);
         System.out.printf(
-                "%-24s %16s %22s%n", "server", "heap, bytes each", "beside heap, bytes each");
+                "%-24s %16s %22s%n", "server", "heap, bytes each", "off-heap, bytes each");
         for (RegistryTarget target : RegistryScenario.registries(targets)) {
             try (EurekaBenchClient client = new EurekaBenchClient(target.port())) {
                 client.registerAll(ClosedLoopHeartbeatScenario.APP, 0, FIRST_COUNT, 3600);

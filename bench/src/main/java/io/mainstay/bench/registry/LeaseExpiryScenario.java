@@ -21,10 +21,10 @@ final class LeaseExpiryScenario implements RegistryScenario {
     @Override
     public void run(List<RegistryTarget> targets, int rounds) throws Exception {
         System.out.printf(
-                "%n%d instances with a lease of 3 s beat each second, then %d of them fall silent: seconds from the last beat until they"
-                        + " are gone%n",
+                "%n%d instances with a 3 s lease send a heartbeat every second, then %d of them stop: seconds from the last heartbeat until they"
+                        + " are evicted%n",
                 INSTANCES, EXPIRING);
-        System.out.printf("%-24s %8s %8s %18s%n", "server", "first", "last", "others that went");
+        System.out.printf("%-24s %8s %8s %18s%n", "server", "first", "last", "wrongly evicted");
         for (RegistryTarget target : RegistryScenario.registries(targets)) {
             measure(target);
         }

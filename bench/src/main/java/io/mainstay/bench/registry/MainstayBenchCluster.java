@@ -68,7 +68,7 @@ public final class MainstayBenchCluster implements AutoCloseable {
                 callAdminApi("POST", "/api/v1/cluster/invitations", "{\"address\":\"" + address + "\"}");
         Matcher token = TOKEN.matcher(response);
         if (!token.find()) {
-            throw new IOException("no token in " + response);
+            throw new IOException("No token in the invitation response: " + response);
         }
         return new String[] {"cluster.join=" + address, "cluster.token=" + token.group(1)};
     }
@@ -78,7 +78,7 @@ public final class MainstayBenchCluster implements AutoCloseable {
             throws IOException, InterruptedException {
         Matcher admin = ADMIN.matcher(Files.readString(dataDirectory(0).resolve("ready.json")));
         if (!admin.find()) {
-            throw new IOException("the first node has no admin API");
+            throw new IOException("The first node's ready.json has no admin API address");
         }
         try (HttpClient http = HttpClient.newHttpClient()) {
             return http.send(
@@ -95,7 +95,7 @@ public final class MainstayBenchCluster implements AutoCloseable {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_TIMEOUT_SECONDS);
         while (!callAdminApi("GET", "/api/v1/cluster", "").contains("\"verdict\":\"Any ")) {
             if (System.nanoTime() > deadline) {
-                throw new IOException("the nodes did not become a cluster; their logs: " + workDirectory);
+                throw new IOException("Timed out waiting for the nodes to form a fault-tolerant cluster; see their logs: " + workDirectory);
             }
             TimeUnit.MILLISECONDS.sleep(200);
         }

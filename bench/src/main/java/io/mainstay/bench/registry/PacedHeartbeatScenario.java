@@ -25,7 +25,7 @@ final class PacedHeartbeatScenario implements RegistryScenario {
     @Override
     public void run(List<RegistryTarget> targets, int rounds) throws Exception {
         System.out.printf(
-                "%n%,d instances, one beat a second each, over %,d connections%n",
+                "%n%,d instances, one heartbeat per second each, over %,d connections%n",
                 instances, connections);
         double[][] cpu = new double[targets.size()][rounds];
         long[] skipped = new long[targets.size()];

@@ -37,7 +37,7 @@ public final class ProcessUsage {
                 return Long.parseLong(line.replaceAll("[^0-9]", ""));
             }
         }
-        throw new IOException("no VmRSS for process " + pid);
+        throw new IOException("No VmRSS entry for process " + pid);
     }
 
     /// How often threads of `pid` that live now have stopped to wait.

@@ -18,7 +18,7 @@ final class RegistrationFailoverScenario {
     /// Kills each node in turn.
     static void run(MainstayBenchCluster cluster, int rounds) throws IOException, InterruptedException {
         System.out.printf(
-                "%na node is killed: time until a registration is acknowledged at another one, ms%n");
+                "%nnode killed: ms until another node acknowledges a registration%n");
         System.out.printf("%-8s %10s %10s %10s%n", "round", "fastest", "median", "slowest");
         int size = cluster.nodes().size();
         for (int round = 0; round < rounds; round++) {

@@ -14,7 +14,7 @@ final class RegistrationStormScenario implements RegistryScenario {
 
     @Override
     public void run(List<RegistryTarget> targets, int rounds) throws Exception {
-        System.out.printf("%n%,d instances register at once, 64 calls under way%n", INSTANCES);
+        System.out.printf("%n%,d instances register at once, 64 requests in flight%n", INSTANCES);
         List<RegistryTarget> registries = RegistryScenario.registries(targets);
         double[][] cpu = new double[registries.size()][rounds];
         double[][] seconds = new double[registries.size()][rounds];

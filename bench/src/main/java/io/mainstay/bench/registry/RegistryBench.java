@@ -13,7 +13,7 @@ import java.util.concurrent.Callable;
 /// run. Figures are server CPU-seconds and ratios: wall time on a shared machine says little.
 @Command(
         name = "registry",
-        description = "A node beside Spring Eureka (default and tuned) and the floor, in turn.",
+        description = "Compare a node with Spring Eureka (default and tuned) and with a minimal server (the floor).",
         mixinStandardHelpOptions = true)
 public final class RegistryBench implements Callable<Integer> {
 
@@ -35,37 +35,37 @@ public final class RegistryBench implements Callable<Integer> {
     @Option(names = "--peer-main", hidden = true)
     private String peerMain = "io.mainstay.peer.EurekaPeer";
 
-    @Option(names = "--rounds", description = "turns of each server (default: ${DEFAULT-VALUE})")
+    @Option(names = "--rounds", description = "Number of rounds per server (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
 
     @Option(
             names = "--connections",
             description =
-                    "connections of the paced beats and of the streams (default: ${DEFAULT-VALUE})")
+                    "Number of connections in the paced heartbeat and streams scenarios (default: ${DEFAULT-VALUE})")
     private int connections = 10_000;
 
     @Option(
             names = "--changes",
             description =
-                    "changes of each kind that subscribers are told of (default: ${DEFAULT-VALUE})")
+                    "Number of changes of each kind in the changes scenario (default: ${DEFAULT-VALUE})")
     private int changes = 60;
 
     @Option(
             names = "--subscribers",
             split = ",",
-            description = "numbers of them (default: ${DEFAULT-VALUE})")
+            description = "Subscriber counts to measure (default: ${DEFAULT-VALUE})")
     private List<Integer> subscribers = List.of(1, 100, 1_000);
 
     @Option(
             names = "--rolling-seconds",
-            description = "time of a rolling restart (default: ${DEFAULT-VALUE})")
+            description = "Duration of the rolling restart in seconds (default: ${DEFAULT-VALUE})")
     private int rollingSeconds = 60;
 
     @Option(
             names = "--only",
             split = ",",
             description =
-                    "scenarios to run: lease, change, changes, rolling, streams, storm, beats-1000, fetch, beats-5000, memory, beats-20000, paced-20000, beats-5000-of-64 (default: all)")
+                    "Scenarios to run: lease, change, changes, rolling, streams, storm, beats-1000, fetch, beats-5000, memory, beats-20000, paced-20000, beats-5000-of-64 (default: all)")
     private List<String> only = List.of();
 
     @Override
@@ -73,7 +73,7 @@ public final class RegistryBench implements Callable<Integer> {
         Path workDirectory = Files.createTempDirectory("mainstay-bench");
         List<RegistryTarget> targets = new ArrayList<>();
         try {
-            System.out.println("starting the servers; their logs: " + workDirectory);
+            System.out.println("Starting the servers; logs: " + workDirectory);
             targets.add(RegistryTarget.startFloor(java, benchClasspath, workDirectory.resolve("floor.log")));
             targets.add(
                     RegistryTarget.startNode(
@@ -90,7 +90,7 @@ public final class RegistryBench implements Callable<Integer> {
             }
             return 0;
         } catch (RegistryScenario.InvalidRunException e) {
-            System.out.println("this run is void: " + e.getMessage());
+            System.out.println("Invalid run: " + e.getMessage());
             return 1;
         } finally {
             targets.forEach(RegistryTarget::close);

@@ -207,7 +207,7 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
             throws IOException, InterruptedException {
         if (!process.isAlive() || System.nanoTime() > deadline) {
             process.destroyForcibly();
-            throw new IOException("a server did not start; its log:\n" + Files.readString(log));
+            throw new IOException("A server failed to start; its log:\n" + Files.readString(log));
         }
         TimeUnit.MILLISECONDS.sleep(100);
     }

@@ -27,7 +27,7 @@ final class RollingRestartScenario implements RegistryScenario {
     @Override
     public void run(List<RegistryTarget> targets, int rounds) throws Exception {
         System.out.printf(
-                "%nRolling restart of %,d instances in %d s before %,d subscribers: each drains, cancels and registers again%n",
+                "%nRolling restart of %,d instances in %d s with %,d subscribers: each instance drains, cancels and registers again%n",
                 INSTANCES, seconds, SUBSCRIBERS);
         for (RegistryTarget target : targets) {
             if (target.streamPort() != 0) {
@@ -47,20 +47,20 @@ final class RollingRestartScenario implements RegistryScenario {
         double fullListPerChange = (double) stats.changes() * stats.fullBytes();
         double fullListPerPush = (double) stats.updates() / SUBSCRIBERS * stats.fullBytes();
         System.out.printf(
-                "%s: %,d changes; of each subscriber: %.0f pushes, %.0f instances in them, %,.0f bytes%n",
+                "%s: %,d changes; per subscriber: %.0f pushes with %.0f instances, %,.0f bytes%n",
                 target.name(),
                 stats.changes(),
                 (double) stats.updates() / SUBSCRIBERS,
                 (double) stats.entries() / SUBSCRIBERS,
                 bytesPerSubscriber);
         System.out.printf(
-                "all together %,.1f MB; the last subscriber had the last change %.1f ms after its acknowledgement; server CPU %.1f s%n",
+                "total %,.1f MB; the last subscriber received the last change %.1f ms after its ack; server CPU %.1f s%n",
                 stats.bytes() / 1e6, stats.lastChangeLagNanos() / 1e6, cpu);
         System.out.printf(
-                "a full list is %,d bytes: one for each change would be %,.0f bytes (%.0f times), one for each of these pushes %,.0f (%.0f times)%n",
+                "a full list is %,d bytes: one per change would be %,.0f bytes (%.0f times), one per push %,.0f (%.0f times)%n",
                 stats.fullBytes(), fullListPerChange, fullListPerChange / bytesPerSubscriber, fullListPerPush, fullListPerPush / bytesPerSubscriber);
         GoalReporter.print(
-                "a tenth of the bytes of full lists, gathered as these pushes are",
+                "at most a tenth of the bytes of one full list per push",
                 fullListPerPush / bytesPerSubscriber >= GOAL_FACTOR,
                 "1/%.0f".formatted(fullListPerPush / bytesPerSubscriber));
     }

@@ -46,7 +46,7 @@ final class StreamHeartbeatLoad implements AutoCloseable {
         }
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (welcomes < count) {
-            pollOrTimeOut(deadline, welcomes + " of " + count + " streams were welcomed");
+            pollOrTimeOut(deadline, welcomes + " of " + count + " streams were established");
         }
     }
 
@@ -60,14 +60,14 @@ final class StreamHeartbeatLoad implements AutoCloseable {
         }
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (registered < connections.size()) {
-            pollOrTimeOut(deadline, registered + " of " + connections.size() + " registrations were done");
+            pollOrTimeOut(deadline, registered + " of " + connections.size() + " registrations completed");
         }
     }
 
     private void pollOrTimeOut(long deadline, String progress) throws IOException {
         loop.poll(100);
         if (System.nanoTime() > deadline) {
-            throw new IOException(progress + " in 60 s");
+            throw new IOException(progress + " before the 60 s timeout");
         }
     }
 

@@ -44,7 +44,7 @@ final class StreamHeartbeatScenario implements RegistryScenario {
     @Override
     public void run(List<RegistryTarget> targets, int rounds) throws Exception {
         System.out.printf(
-                "%n%,d connections, one beat a second each; of servers with one instance each, in %d services%n",
+                "%n%,d connections, one heartbeat per second each; on registries one instance per connection, in %d services%n",
                 connections, SERVICES);
         int heartbeatBytes = RegistryStreamConnection.heartbeatBytes().length;
         try (RegistryTarget oneWayFloor = startFloor("floor, one way", 0);
@@ -99,12 +99,12 @@ final class StreamHeartbeatScenario implements RegistryScenario {
             targetResult.memoryRegistered = memory.perConnection(targetResult.memoryRegistered);
             if (load.closedConnections() > 0 || load.expiredLeases() > 0) {
                 throw new InvalidRunException(
-                        "%s ended %d connections and %d leases that were beating"
+                        "%s closed %d connections and expired %d leases despite heartbeats"
                                 .formatted(target.name(), load.closedConnections(), load.expiredLeases()));
             }
             if (target.isRegistry() && firstRound) {
                 System.out.printf(
-                        "a stream got %d bytes in all, %.1f pings among them%n",
+                        "each stream received %d bytes in total, including %.1f pings%n",
                         load.bytesIn() / connections, (double) load.pings() / connections);
             }
             targetResult.cpu.add(cpu);
@@ -142,8 +142,8 @@ final class StreamHeartbeatScenario implements RegistryScenario {
                 "cores",
                 "skipped",
                 "connection, bytes",
-                "and instance");
-        System.out.printf("%-67s %19s %19s%n", "", "heap + beside", "heap + beside");
+                "with instance");
+        System.out.printf("%-67s %19s %19s%n", "", "heap + off-heap", "heap + off-heap");
         for (TargetResult targetResult : results) {
             double median = targetResult.median();
             if (targetResult.overloaded) {
@@ -161,9 +161,9 @@ final class StreamHeartbeatScenario implements RegistryScenario {
         }
         double node = results.get(2).median();
         GoalReporter.print(
-                "a beat at 1/s on each connection costs at most twice the floor",
+                "one heartbeat per second on each connection costs at most twice the floor",
                 node <= 2 * floor,
-                "%.2f of the floor that is as silent, %.2f of the one that answers"
+                "%.2f times the one-way floor, %.2f times the floor that responds"
                         .formatted(node / floor, node / results.get(1).median()));
         if (results.size() > 3) {
             double eureka = results.get(3).median();

@@ -93,7 +93,7 @@ final class EmptySagaLoad implements AutoCloseable {
                         "{\"gid\":\"" + gids.incrementAndGet() + bodySuffix);
                 MinimalHttpConnection.Message response = connection.receive();
                 if (!response.body().contains("SUCCESS")) {
-                    throw new IOException("a saga was answered " + response);
+                    throw new IOException("Saga did not succeed: " + response);
                 }
                 micros.add((System.nanoTime() - startNanos) / 1_000);
             }

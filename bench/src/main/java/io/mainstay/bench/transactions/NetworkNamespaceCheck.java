@@ -13,7 +13,7 @@ final class NetworkNamespaceCheck {
         for (NetworkInterface networkInterface : NetworkInterface.networkInterfaces().toList()) {
             if (networkInterface.isUp() && !networkInterface.isLoopback()) {
                 throw new IOException(
-                        "Seata's server would listen on %s, too: start it by ./mainstay bench transactions, which gives it a network of its own"
+                        "The Seata server would also listen on interface %s. Run ./mainstay bench transactions, which starts it in an isolated network namespace."
                                 .formatted(networkInterface.getName()));
             }
         }

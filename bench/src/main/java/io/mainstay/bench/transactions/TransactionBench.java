@@ -20,7 +20,7 @@ import java.util.concurrent.Callable;
 @Command(
         name = "transactions",
         description =
-                "Global transactions beside Seata's server, which answers before it syncs, and one that syncs as the node does.",
+                "Compare global transactions with two Seata servers: one that responds before it syncs, and one that syncs first, like the node.",
         mixinStandardHelpOptions = true)
 public final class TransactionBench implements Callable<Integer> {
 
@@ -38,36 +38,36 @@ public final class TransactionBench implements Callable<Integer> {
     @Option(names = "--peer-classpath", required = true, hidden = true)
     private String peerClasspath = "";
 
-    @Option(names = "--rounds", description = "turns of each server (default: ${DEFAULT-VALUE})")
+    @Option(names = "--rounds", description = "Number of rounds per server (default: ${DEFAULT-VALUE})")
     private int rounds = 2;
 
-    @Option(names = "--seconds", description = "of each measurement (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE})")
     private int seconds = 8;
 
     @Option(
             names = "--warm-up",
             description =
-                    "seconds of load of each kind before a server's first measurement, since servers run for months (default: ${DEFAULT-VALUE})")
+                    "Warm-up seconds for each kind of load before a server's first measurement, since production servers run for months (default: ${DEFAULT-VALUE})")
     private int warmUp = 45;
 
     @Option(
             names = "--threads",
-            description = "that begin transactions at a time (default: ${DEFAULT-VALUE})")
+            description = "Number of threads that run transactions concurrently (default: ${DEFAULT-VALUE})")
     private int threads = 32;
 
     @Option(
             names = "--branches",
             split = ",",
             description =
-                    "of each transaction: in TCC mode, and at the node as a saga too (default: ${DEFAULT-VALUE})")
+                    "Branch counts per transaction to measure, in TCC mode and on the node also as a saga (default: ${DEFAULT-VALUE})")
     private List<Integer> branches = List.of(0, 2);
 
-    @Option(names = "--node-only", description = "without Seata's servers")
+    @Option(names = "--node-only", description = "Skip the Seata servers")
     private boolean nodeOnly;
 
     @Option(
             names = "--syncing-only",
-            description = "without the server of Seata that does not sync")
+            description = "Skip the Seata server that does not sync")
     private boolean syncingOnly;
 
     /// One load of one server.
@@ -84,7 +84,7 @@ public final class TransactionBench implements Callable<Integer> {
         Path workDirectory = Files.createTempDirectory("mainstay-bench");
         List<ServerProcess> servers = new ArrayList<>();
         try {
-            System.out.println("starting the servers; their logs: " + workDirectory);
+            System.out.println("Starting the servers; logs: " + workDirectory);
             int dtmPort = ServerProcess.freePort();
             int httpPort = ServerProcess.freePort();
             servers.add(
@@ -101,7 +101,7 @@ public final class TransactionBench implements Callable<Integer> {
                     "server",
                     "/s",
                     "median ms",
-                    "99 % ms",
+                    "p99 ms",
                     "failed",
                     "CPU-s per million");
             for (int branchCount : branches) {
@@ -119,7 +119,7 @@ public final class TransactionBench implements Callable<Integer> {
                 }
             }
             System.out.printf(
-                    "ids of one thread of the Java library: %,.0f a second%n",
+                    "id generation with the Java library, one thread: %,.0f ids/s%n",
                     IdGenerationScenario.perSecond(httpPort, seconds));
             return 0;
         } finally {
@@ -201,7 +201,7 @@ public final class TransactionBench implements Callable<Integer> {
                             server.cpuSeconds() - start);
                 }
             }
-            throw new IOException("the client ended early; its log: " + workDirectory.resolve("client.log"));
+            throw new IOException("The load client exited early; see its log: " + workDirectory.resolve("client.log"));
         } finally {
             client.destroyForcibly().waitFor();
         }
@@ -211,11 +211,11 @@ public final class TransactionBench implements Callable<Integer> {
             throws IOException {
         long count = result.transactions();
         if (count == 0) {
-            throw new IOException(server.name() + " took no transaction; its log: " + server.log());
+            throw new IOException(server.name() + " completed no transactions; see its log: " + server.log());
         }
         if (result.branches() < count * branchCount) {
             throw new IOException(
-                    "%s called %,d of %,d branches; its log: %s"
+                    "%s called only %,d of %,d branches; see its log: %s"
                             .formatted(name, result.branches(), count * branchCount, server.log()));
         }
         double perMillion = cpu * 1e6 / count;

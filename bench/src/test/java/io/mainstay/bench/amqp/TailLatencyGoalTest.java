@@ -27,9 +27,9 @@ class TailLatencyGoalTest {
         TailLatencyGoal goal = new TailLatencyGoal(load(1_000, 3_000, 100), syncs());
         assertThat(goal.verdict(load(1_200, 4_000, 100)))
                 .isEqualTo(
-                        "aim met: p99 1.2 ms (aim 1.2), p99.9 4.0 ms (4.0), 100 CPU-s per million (100)");
-        assertThat(goal.verdict(load(1_300, 4_000, 100))).startsWith("aim MISSED");
-        assertThat(goal.verdict(load(1_200, 4_100, 100))).startsWith("aim MISSED");
-        assertThat(goal.verdict(load(1_200, 4_000, 101))).startsWith("aim MISSED");
+                        "goal met: p99 1.2 ms (goal 1.2), p99.9 4.0 ms (4.0), 100 CPU-s per million (100)");
+        assertThat(goal.verdict(load(1_300, 4_000, 100))).startsWith("goal MISSED");
+        assertThat(goal.verdict(load(1_200, 4_100, 100))).startsWith("goal MISSED");
+        assertThat(goal.verdict(load(1_200, 4_000, 101))).startsWith("goal MISSED");
     }
 }

@@ -7,16 +7,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "access",
         description = {
-            "Which ports ask for credentials: eureka, grpc, zookeeper and http (admin API and console).",
-            "A new user closes all of them, unless they were opened by name. A user who is a CLIENT, or who was made in RabbitMQ's way, closes none. Messaging asks for credentials as soon as there are users."
+            "Controls which listeners require authentication: eureka, grpc, zookeeper and http (admin API and console).",
+            "Adding a user turns on authentication for all of them, except those opened explicitly. Users with the CLIENT role, or created the RabbitMQ way, do not. Messaging requires authentication as soon as any user exists."
         },
         subcommands = {ShowAccessCommand.class, ClosePortsCommand.class, OpenPortsCommand.class},
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay access show                     who may come in where, and who does without credentials",
+            "  mainstay access show                     access per listener, and unauthenticated clients",
             "  mainstay access close eureka --user root",
-            "  mainstay access open eureka              stays open whatever users are made"
+            "  mainstay access open eureka              stays open when users are added"
         })
 public final class AccessCli {
     @Option(

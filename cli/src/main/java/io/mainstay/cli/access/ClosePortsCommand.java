@@ -15,7 +15,7 @@ import java.util.Map;
 @Command(
         name = "close",
         description =
-                "Has ports ask for credentials from now on. It says which clients come without, and asks first on a terminal.",
+                "Requires authentication on the given listeners. Lists the unauthenticated clients first, and prompts for confirmation on a terminal.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay access close eureka --user root",
@@ -26,17 +26,17 @@ final class ClosePortsCommand extends AdminCommand {
     @Parameters(
             arity = "1..*",
             paramLabel = "PORT",
-            description = "eureka, grpc, zookeeper or http.")
+            description = "Listener: eureka, grpc, zookeeper or http.")
     private List<String> ports = List.of();
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
     protected int run(AdminClient client) {
         warnOrConfirm(yes, LockoutWarnings.forClosing(client, ports));
         Object response = client.put(LockoutWarnings.ACCESS_PATH, Map.of("close", ports));
-        printResult(response, "for users only: " + String.join(", ", ports));
+        printResult(response, "authentication required on: " + String.join(", ", ports));
         return ExitCode.OK;
     }
 }

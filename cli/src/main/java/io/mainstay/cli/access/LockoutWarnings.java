@@ -56,9 +56,9 @@ public final class LockoutWarnings {
         String names = clientNames(response, ports::contains);
         return names.isEmpty()
                 ? ""
-                : "This closes "
+                : "This turns on authentication for "
                         + String.join(", ", ports)
-                        + ". Turned away until they send the credentials of a user: "
+                        + ". These clients will be rejected until they send credentials: "
                         + names
                         + ".";
     }

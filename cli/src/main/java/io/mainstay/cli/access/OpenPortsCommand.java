@@ -14,7 +14,7 @@ import java.util.Map;
 @Command(
         name = "open",
         description =
-                "Lets everybody on this machine in at these ports, now and whatever users are made later.",
+                "Allows unauthenticated access from this machine to the given listeners, even if users are added later.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay access open eureka grpc --user root"})
 final class OpenPortsCommand extends AdminCommand {
@@ -22,13 +22,13 @@ final class OpenPortsCommand extends AdminCommand {
     @Parameters(
             arity = "1..*",
             paramLabel = "PORT",
-            description = "eureka, grpc, zookeeper or http.")
+            description = "Listener: eureka, grpc, zookeeper or http.")
     private List<String> ports = List.of();
 
     @Override
     protected int run(AdminClient client) {
         Object response = client.put(LockoutWarnings.ACCESS_PATH, Map.of("open", ports));
-        printResult(response, "for everybody on this machine: " + String.join(", ", ports));
+        printResult(response, "open to local clients without authentication: " + String.join(", ", ports));
         return ExitCode.OK;
     }
 }

@@ -15,7 +15,7 @@ import java.util.Map;
 /// `mainstay access show`
 @Command(
         name = "show",
-        description = "Shows who may come in where, and who does so without credentials.",
+        description = "Shows which listeners require authentication, and which clients connect without credentials.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay access show", "  mainstay access show -o json"})
 final class ShowAccessCommand extends AdminCommand {
@@ -28,7 +28,7 @@ final class ShowAccessCommand extends AdminCommand {
     }
 
     private static TextTable table(@Nullable Object response) {
-        TextTable table = new TextTable("port", "open to", "comes without credentials");
+        TextTable table = new TextTable("port", "open to", "unauthenticated clients");
         if (CliJson.member(response, "openTo") instanceof Map<?, ?> openTo) {
             openTo.forEach(
                     (port, audience) -> table.row(port, audience, LockoutWarnings.clientNames(response, port::equals)));

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay cluster`
 @Command(
         name = "cluster",
-        description = "Several nodes that are one: who they are, who joins, who may be stopped.",
+        description = "Manages the cluster: status, membership, replicas, leader balancing and rolling upgrades.",
         subcommands = {
             ClusterStatusCommand.class,
             InviteNodeCommand.class,
@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay cluster up --nodes 3 --data ./try    three nodes on this machine, to try it",
-            "  mainstay cluster invite --address 10.0.0.7    on a node: prints the line for the next machine",
+            "  mainstay cluster up --nodes 3 --data ./try    a three-node trial cluster on this machine",
+            "  mainstay cluster invite --address 10.0.0.7    on a member: prints the join command for a new node",
             "  mainstay cluster status",
             "  mainstay cluster may-stop node-2 && ssh node-2 systemctl restart mainstay"
         })

@@ -19,14 +19,14 @@ import java.util.stream.Collectors;
 @Command(
         name = "status",
         description =
-                "Shows the nodes of the cluster, what may be lost and who may be stopped. Any node can be asked.",
+                "Shows the nodes of the cluster with their state and replication lag, how many failures it tolerates, and which nodes can be stopped safely. Works on any node.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay cluster status", "  mainstay cluster status --groups -o json"})
 final class ClusterStatusCommand extends AdminCommand {
 
     @Option(
             names = "--groups",
-            description = "Shows the raft groups, too: who leads, who votes and who is behind.")
+            description = "Also shows the raft groups with their leader, voters and replica lag.")
     private boolean groups;
 
     @Override
@@ -56,9 +56,7 @@ final class ClusterStatusCommand extends AdminCommand {
                         "name",
                         "state",
                         "may stop",
-                        "leads",
-                        "behind",
-                        "address",
+                        "leads", "lag", "address",
                         "release");
         for (Object node : CliJson.list(response, "nodes")) {
             table.row(
@@ -88,7 +86,7 @@ final class ClusterStatusCommand extends AdminCommand {
     }
 
     private static TextTable groupTable(@Nullable Object response) {
-        TextTable table = new TextTable("group", "leader", "voters", "entries", "behind");
+        TextTable table = new TextTable("group", "leader", "voters", "entries", "lag");
         for (Object group : CliJson.list(response, "groups")) {
             table.row(
                     CliJson.member(group, "name"),

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 @Command(
         name = "drain",
         description = {
-            "Has the other nodes take over what a node leads, and returns when they have, so that its end is noticed by nobody. It leads nothing until it starts anew.",
-            "What is on no other node, as queues without copies, stays."
+            "Transfers a node's raft leaderships to other nodes and waits until that is done, so that it can be stopped without a failover. The node stays drained until it restarts.",
+            "Data without a replica on another node, such as unreplicated queues, stays on the node."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -34,13 +34,13 @@ final class DrainCommand extends AdminCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_INTERVAL_MS = 500;
 
-    @Parameters(paramLabel = "NODE", description = "Its name or number.")
+    @Parameters(paramLabel = "NODE", description = "Name or id of the node.")
     private String node = "";
 
-    @Option(names = "--undo", description = "It may lead again, without a restart.")
+    @Option(names = "--undo", description = "Lets the node become leader again without a restart.")
     private boolean undo;
 
-    @Option(names = "--dry-run", description = "Says what would happen, and changes nothing.")
+    @Option(names = "--dry-run", description = "Shows the plan and changes nothing.")
     private boolean dryRun;
 
     @Override
@@ -53,7 +53,7 @@ final class DrainCommand extends AdminCommand {
         }
         if (undo) {
             Object undone = client.delete(path);
-            printResult(undone, "node " + NodeDisplayName.of(undone, node) + " leads again");
+            printResult(undone, "node " + NodeDisplayName.of(undone, node) + " can become leader again");
             return ExitCode.OK;
         }
         Object response = client.put(path, null);
@@ -61,16 +61,16 @@ final class DrainCommand extends AdminCommand {
         long previous = -1;
         for (long waitedMs = 0, remaining; (remaining = countLedGroups(client, nodeId)) > 0; waitedMs += POLL_INTERVAL_MS) {
             if (remaining != previous && !isJsonOutput() && !isQuiet()) {
-                out().println("It still leads " + remaining + " raft groups.");
+                out().println("The node still leads " + remaining + " raft groups.");
                 out().flush();
             }
             previous = remaining;
             if (waitedMs >= TIMEOUT.toMillis()) {
                 throw new CliException(
                         ExitCode.TIMEOUT,
-                        "it still leads "
+                        "drain timed out: the node still leads "
                                 + countLedGroups(client, nodeId)
-                                + " raft groups: the others take none over while a node is away or has just come back");
+                                + " raft groups; leadership is not transferred while a node is down or has just rejoined");
             }
             try {
                 TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
@@ -79,7 +79,7 @@ final class DrainCommand extends AdminCommand {
                 return ExitCode.FAILED;
             }
         }
-        printResult(response, "node " + NodeDisplayName.of(response, node) + " leads nothing that others can lead");
+        printResult(response, "node " + NodeDisplayName.of(response, node) + " is drained: it leads no raft group that has other voters");
         return ExitCode.OK;
     }
 
@@ -97,15 +97,15 @@ final class DrainCommand extends AdminCommand {
                                 () ->
                                         new CliException(
                                                 ExitCode.NOT_FOUND,
-                                                "there is no node " + TextTable.text(node)));
-        TextTable table = new TextTable("raft group", "what happens");
+                                                "node not found: " + TextTable.text(node)));
+        TextTable table = new TextTable("raft group", "action");
         for (Object group : CliJson.list(cluster, "groups")) {
             if (nodeId.equals(CliJson.member(group, "leader"))) {
                 table.row(
                         CliJson.member(group, "name"),
                         CliJson.list(group, "voters").size() > 1
-                                ? "another node takes it over"
-                                : "stays: no other node has it");
+                                ? "transfer leadership"
+                                : "none: no other replica");
             }
         }
         return table;

@@ -15,14 +15,14 @@ import java.util.Map;
 @Command(
         name = "finalize",
         description = {
-            "Ends an upgrade: from here on the nodes write what only their new release can read. Until then each can go back to the release before.",
-            "It is refused while a node runs a release that could not read it."
+            "Finalizes a rolling upgrade: nodes start writing formats that only the new release can read. Until then, each node can be rolled back to the previous release.",
+            "Rejected while any node runs a release that cannot read the new formats."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay cluster finalize --dry-run", "  mainstay cluster finalize"})
 final class FinalizeUpgradeCommand extends AdminCommand {
 
-    @Option(names = "--dry-run", description = "Says what would happen, and changes nothing.")
+    @Option(names = "--dry-run", description = "Shows the plan and changes nothing.")
     private boolean dryRun;
 
     @Override

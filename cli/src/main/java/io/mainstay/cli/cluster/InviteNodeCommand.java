@@ -17,8 +17,8 @@ import java.util.Map;
 @Command(
         name = "invite",
         description = {
-            "Lets one more node into the cluster of a running one, and prints the line that starts it.",
-            "The first invitation opens the port for other nodes. It is encrypted, and who is no node of the cluster can ask for one thing there: to join."
+            "Creates a join token for one new node, and prints the command that starts that node.",
+            "The first invitation opens the inter-node listener. It is encrypted, and accepts only join requests from non-members."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -31,7 +31,7 @@ final class InviteNodeCommand extends AdminCommand {
             names = "--address",
             paramLabel = "HOST[:PORT]",
             description =
-                    "Where the other machines reach this node, for the first invitation (usual port: 7000).")
+                    "Address at which other nodes reach this node, for the first invitation (default port: 7000).")
     private String address = "";
 
     @Override
@@ -41,7 +41,7 @@ final class InviteNodeCommand extends AdminCommand {
             printResult(response, "");
             return ExitCode.OK;
         }
-        out().println("Type this on the next machine, within an hour. It is good for one node:");
+        out().println("Run this on the new machine within one hour. The token is valid for one node:");
         out().println();
         out().println(joinCommand(response));
         if (CliJson.member(response, "note") instanceof String note && !note.isEmpty()) {

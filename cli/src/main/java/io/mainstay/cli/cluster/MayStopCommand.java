@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "may-stop",
         description =
-                "Says whether a node can be stopped at this moment without a standstill. Exit code 0 means yes, 1 no.",
+                "Checks whether a node can be stopped now without losing quorum or availability. Exit code 0 means yes, 1 means no.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay cluster may-stop node-2",
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
         })
 final class MayStopCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "NODE", description = "Its name or number.")
+    @Parameters(paramLabel = "NODE", description = "Name or id of the node.")
     private String node = "";
 
     @Override

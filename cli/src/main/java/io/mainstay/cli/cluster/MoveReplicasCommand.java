@@ -23,15 +23,15 @@ import java.util.concurrent.TimeUnit;
 @Command(
         name = "move-copies",
         description = {
-            "Where there are more than three nodes: has another one take the copies of queues, topics and transactions of a node whose disk is fuller or whose machine is busier. The node keeps them until the other one has them all, and stays in the cluster.",
-            "Without names the cluster chooses, by free disk and load. It shows how far that is. If it is interrupted the cluster goes on."
+            "Moves the replicas of queues, topics and transactions off a node with a fuller disk or a higher load. For clusters of more than three nodes. The source keeps its replicas until the target has caught up, and stays in the cluster.",
+            "Without node names, the cluster chooses by free disk space and load. Shows the progress. The move continues if this command is interrupted."
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay cluster move-copies --dry-run             what would move, and why",
+            "  mainstay cluster move-copies --dry-run             shows the planned moves and the reasons",
             "  mainstay cluster move-copies",
             "  mainstay cluster move-copies node-1 --to node-4",
-            "  mainstay cluster move-copies node-1 --undo         they stay after all"
+            "  mainstay cluster move-copies node-1 --undo         cancels the move"
         })
 final class MoveReplicasCommand extends AdminCommand {
 
@@ -45,24 +45,24 @@ final class MoveReplicasCommand extends AdminCommand {
     @Parameters(
             paramLabel = "NODE",
             arity = "0..1",
-            description = "Whose copies move: its name or number.")
+            description = "Name or id of the source node.")
     private String node = "";
 
-    @Option(names = "--to", paramLabel = "NODE", description = "Who takes them.")
+    @Option(names = "--to", paramLabel = "NODE", description = "Name or id of the target node.")
     private String to = "";
 
-    @Option(names = "--dry-run", description = "Says what would happen, and changes nothing.")
+    @Option(names = "--dry-run", description = "Shows the plan and changes nothing.")
     private boolean dryRun;
 
-    @Option(names = "--undo", description = "The copies stay, if they are not gone yet.")
+    @Option(names = "--undo", description = "Cancels the move if it has not completed.")
     private boolean undo;
 
     @Option(
             names = "--no-wait",
-            description = "Returns at once; the cluster moves those of one node.")
+            description = "Starts the move for one node and returns without waiting.")
     private boolean noWait;
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
@@ -71,15 +71,15 @@ final class MoveReplicasCommand extends AdminCommand {
             if (dryRun) {
                 throw new CliException(
                         ExitCode.USAGE,
-                        "--undo does it at once, there is no --dry-run of it: see 'mainstay cluster"
+                        "--undo cannot be combined with --dry-run; see 'mainstay cluster"
                                 + " status'");
             }
             if (node.isEmpty()) {
-                throw new CliException(ExitCode.USAGE, "say whose copies are to stay: NODE --undo");
+                throw new CliException(ExitCode.USAGE, "--undo requires the source node: NODE --undo");
             }
             printResult(
                     client.put("/cluster/nodes/" + AdminClient.encodeSegment(node) + "/copies", null),
-                    "the copies of node " + TextTable.text(node) + " stay there");
+                    "move cancelled: node " + TextTable.text(node) + " keeps its replicas");
             return ExitCode.OK;
         }
         Object plan =
@@ -98,7 +98,7 @@ final class MoveReplicasCommand extends AdminCommand {
             if (printsProgress()) {
                 out().println();
                 if (moves.isEmpty()) {
-                    out().println("The copies lie well: nothing moves.");
+                    out().println("Replica placement is balanced: nothing to move.");
                 } else {
                     stepTable(moves).print(out());
                 }
@@ -111,7 +111,7 @@ final class MoveReplicasCommand extends AdminCommand {
             out().println();
             out().flush();
         }
-        confirm(yes, "Move these copies?");
+        confirm(yes, "Move these replicas?");
         for (Object move : moves) {
             client.post("/cluster/copies", moveRequest(move));
             if (noWait) {
@@ -122,8 +122,8 @@ final class MoveReplicasCommand extends AdminCommand {
         printResult(
                 plan,
                 noWait
-                        ? "the cluster does the rest: see 'mainstay cluster status'"
-                        : "the copies are where they are to be");
+                        ? "the move continues in the background: see 'mainstay cluster status'"
+                        : "replica move complete");
         return ExitCode.OK;
     }
 
@@ -139,7 +139,7 @@ final class MoveReplicasCommand extends AdminCommand {
     }
 
     private static TextTable nodeTable(@Nullable Object plan) {
-        TextTable table = new TextTable("node", "copies", "free disk", "journal", "busy");
+        TextTable table = new TextTable("node", "replicas", "free disk", "journal", "busy");
         for (Object each : CliJson.list(plan, "nodes")) {
             table.row(
                     CliJson.member(each, "name"),
@@ -158,10 +158,10 @@ final class MoveReplicasCommand extends AdminCommand {
     }
 
     private static TextTable stepTable(List<?> moves) {
-        TextTable table = new TextTable("what happens");
+        TextTable table = new TextTable("plan");
         for (Object move : moves) {
             table.row(
-                    "The copies of %s go to %s: %s."
+                    "Move the replicas from %s to %s: %s."
                             .formatted(
                                     CliJson.member(move, "fromName"),
                                     CliJson.member(move, "toName"),
@@ -199,7 +199,7 @@ final class MoveReplicasCommand extends AdminCommand {
             if (pollsWithoutMove > MAX_POLLS_WITHOUT_MOVE) {
                 throw new CliException(
                         ExitCode.CONFLICT,
-                        "the copies of %s stay there: somebody has taken the move back"
+                        "the move was cancelled: %s keeps its replicas"
                                 .formatted(TextTable.text(CliJson.member(move, "fromName"))));
             }
             String state =
@@ -213,7 +213,7 @@ final class MoveReplicasCommand extends AdminCommand {
                 TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new CliException(ExitCode.INTERRUPTED, "the cluster goes on without you");
+                throw new CliException(ExitCode.INTERRUPTED, "interrupted; the move continues in the background");
             }
         }
     }

@@ -17,8 +17,8 @@ import java.util.Map;
 @Command(
         name = "rebalance",
         description = {
-            "Watches for some seconds what each raft group has to do, and has other nodes lead some of them, so that each node has about the same. Clients notice nothing of it.",
-            "It holds until somebody asks again. Without it each node leads as many raft groups as the next one, whatever they have to do."
+            "Measures the load of each raft group for a few seconds, then transfers leaderships to even out the load across nodes. Clients are not disrupted.",
+            "The assignment lasts until the next rebalance. By default each node leads the same number of raft groups, regardless of load."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -28,10 +28,10 @@ import java.util.Map;
         })
 final class RebalanceLeadersCommand extends AdminCommand {
 
-    @Option(names = "--dry-run", description = "Says what would happen, and changes nothing.")
+    @Option(names = "--dry-run", description = "Shows the plan and changes nothing.")
     private boolean dryRun;
 
-    @Option(names = "--undo", description = "Each node leads as many raft groups as the next one.")
+    @Option(names = "--undo", description = "Restores the default: each node leads the same number of raft groups.")
     private boolean undo;
 
     @Option(
@@ -39,7 +39,7 @@ final class RebalanceLeadersCommand extends AdminCommand {
             paramLabel = "N",
             defaultValue = "5",
             description =
-                    "How long to watch, 1 to 60 (default 5). More than 5 need a longer --timeout, too.")
+                    "Measurement period, 1 to 60 (default 5). Above 5, also raise --timeout.")
     private int seconds;
 
     @Override
@@ -49,9 +49,9 @@ final class RebalanceLeadersCommand extends AdminCommand {
                         "/cluster/rebalance",
                         Map.of("seconds", seconds, "byTurns", undo, "dryRun", dryRun));
         if (undo) {
-            printResult(response, "each node leads as many raft groups as the next one");
+            printResult(response, "restored the default: each node leads the same number of raft groups");
         } else if (isJsonOutput() || CliJson.list(response, "moves").isEmpty()) {
-            printResult(response, "each node has about the same to do: nothing changes");
+            printResult(response, "the load is already balanced: nothing to change");
         } else {
             show(response, () -> moveTable(response));
             if (!isQuiet()) {
@@ -63,7 +63,7 @@ final class RebalanceLeadersCommand extends AdminCommand {
     }
 
     private static TextTable moveTable(@Nullable Object response) {
-        TextTable table = new TextTable("raft group", "led by", "will be led by", "of all there is to do");
+        TextTable table = new TextTable("raft group", "leader", "new leader", "share of load");
         for (Object move : CliJson.list(response, "moves")) {
             table.row(
                     CliJson.member(move, "group"),
@@ -75,7 +75,7 @@ final class RebalanceLeadersCommand extends AdminCommand {
     }
 
     private static TextTable nodeTable(@Nullable Object response) {
-        TextTable table = new TextTable("node", "has to do", "will have");
+        TextTable table = new TextTable("node", "load before", "load after");
         for (Object node : CliJson.list(response, "nodes")) {
             table.row(
                     CliJson.member(node, "name"),

@@ -20,12 +20,12 @@ import java.util.concurrent.TimeUnit;
 @Command(
         name = "remove",
         description = {
-            "Takes a node out of the cluster for good, whether it runs or not: its process ends and does not start again on its data directory.",
-            "Its machine can join again as a new node: with a new invitation and --discard."
+            "Permanently removes a node from the cluster, whether it is up or down. Its process exits and cannot restart with the same data directory.",
+            "The machine can rejoin as a new node, with a new invitation and --discard."
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay cluster remove node-3 --dry-run    what would happen",
+            "  mainstay cluster remove node-3 --dry-run    shows the plan",
             "  mainstay cluster remove node-3"
         })
 final class RemoveNodeCommand extends AdminCommand {
@@ -33,18 +33,18 @@ final class RemoveNodeCommand extends AdminCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_INTERVAL_MS = 500;
 
-    @Parameters(paramLabel = "NODE", description = "Its name or number.")
+    @Parameters(paramLabel = "NODE", description = "Name or id of the node.")
     private String node = "";
 
-    @Option(names = "--dry-run", description = "Says what would happen, and changes nothing.")
+    @Option(names = "--dry-run", description = "Shows the plan and changes nothing.")
     private boolean dryRun;
 
     @Option(
             names = "--lose-data",
-            description = "Also if queues, topics or transactions are on no other node.")
+            description = "Proceeds even if queues, topics or transactions have no replica on another node.")
     private boolean loseData;
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
@@ -66,17 +66,17 @@ final class RemoveNodeCommand extends AdminCommand {
         if (Boolean.TRUE.equals(CliJson.member(plan, "losesData")) && !loseData) {
             throw new CliException(
                     ExitCode.CONFLICT,
-                    "nothing was changed: say --lose-data if what only this node has may be lost");
+                    "nothing was changed: some data exists only on this node; pass --lose-data to accept its loss");
         }
-        confirm(yes, "Take node " + NodeDisplayName.of(plan, node) + " out of the cluster for good?");
+        confirm(yes, "Permanently remove node " + NodeDisplayName.of(plan, node) + " from the cluster?");
         Object response = client.delete(path + "?lose-data=" + loseData);
         awaitVoterRemoval(client, CliJson.member(response, "node"));
-        printResult(response, "node " + NodeDisplayName.of(plan, node) + " is none of the cluster any more");
+        printResult(response, "node " + NodeDisplayName.of(plan, node) + " was removed from the cluster");
         return ExitCode.OK;
     }
 
     private static TextTable stepTable(@Nullable Object plan) {
-        TextTable table = new TextTable("what happens");
+        TextTable table = new TextTable("plan");
         CliJson.list(plan, "steps").forEach(table::row);
         return table;
     }
@@ -93,7 +93,7 @@ final class RemoveNodeCommand extends AdminCommand {
                 return;
             }
             if (votes != previous && !isJsonOutput() && !isQuiet()) {
-                out().println("It still has a vote in " + votes + " raft groups.");
+                out().println("The node is still a voter in " + votes + " raft groups.");
                 out().flush();
             }
             previous = votes;
@@ -106,6 +106,6 @@ final class RemoveNodeCommand extends AdminCommand {
         }
         throw new CliException(
                 ExitCode.TIMEOUT,
-                "the node is out, and still has votes that the others could not take from it: see 'mainstay cluster status --groups'");
+                "the node was removed, but is still a voter in some raft groups: see 'mainstay cluster status --groups'");
     }
 }

@@ -22,14 +22,14 @@ import java.util.concurrent.TimeUnit;
 @Command(
         name = "replace",
         description = {
-            "Has another node take the place of one that is lost, or is to go: a new machine, or one of the cluster that has no copies of queues yet. The old one keeps its copies until the new one has them all, and is taken out then.",
-            "It shows how far that is. If it is interrupted the cluster goes on, and the same again shows it."
+            "Replaces a failed or retiring node with a new machine, or with a member that has no queue replicas yet. The old node keeps its replicas until the new one has caught up, and is then removed.",
+            "Shows the progress. The replacement continues if this command is interrupted; run it again to follow it."
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay cluster replace node-3 --dry-run    what would happen",
+            "  mainstay cluster replace node-3 --dry-run    shows the plan",
             "  mainstay cluster replace node-3",
-            "  mainstay cluster replace node-3 --undo       it stays after all"
+            "  mainstay cluster replace node-3 --undo       cancels the replacement"
         })
 final class ReplaceNodeCommand extends AdminCommand {
 
@@ -37,31 +37,31 @@ final class ReplaceNodeCommand extends AdminCommand {
 
     private static final int MAX_POLLS_NOT_LEAVING = 5;
 
-    @Parameters(paramLabel = "NODE", description = "Its name or number.")
+    @Parameters(paramLabel = "NODE", description = "Name or id of the node.")
     private String node = "";
 
-    @Option(names = "--dry-run", description = "Says what would happen, and changes nothing.")
+    @Option(names = "--dry-run", description = "Shows the plan and changes nothing.")
     private boolean dryRun;
 
-    @Option(names = "--undo", description = "The node stays, if it is not gone yet.")
+    @Option(names = "--undo", description = "Cancels the replacement if the node has not been removed yet.")
     private boolean undo;
 
     @Option(
             names = "--lose-data",
-            description = "Also if queues are on this node only: they go with it.")
+            description = "Proceeds even if queues have no replica on another node. They are lost.")
     private boolean loseData;
 
-    @Option(names = "--no-wait", description = "Returns at once; the cluster does the rest.")
+    @Option(names = "--no-wait", description = "Starts the replacement and returns without waiting.")
     private boolean noWait;
 
     @Option(
             names = "--address",
             paramLabel = "HOST[:PORT]",
             description =
-                    "Where the new machine reaches the node that is asked, if no other ever did (usual port: 7000).")
+                    "Address at which the new machine reaches the --server node, if no node has joined it before (default port: 7000).")
     private String address = "";
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
@@ -71,10 +71,10 @@ final class ReplaceNodeCommand extends AdminCommand {
             if (dryRun) {
                 throw new CliException(
                         ExitCode.USAGE,
-                        "--undo does it at once, there is no --dry-run of it: see 'mainstay cluster"
+                        "--undo cannot be combined with --dry-run; see 'mainstay cluster"
                                 + " status'");
             }
-            printResult(client.delete(path + "/replaced"), "node " + TextTable.text(node) + " stays");
+            printResult(client.delete(path + "/replaced"), "replacement cancelled: node " + TextTable.text(node) + " stays in the cluster");
             return ExitCode.OK;
         }
         Object plan = client.get(path + "/replacement");
@@ -94,9 +94,9 @@ final class ReplaceNodeCommand extends AdminCommand {
         if (Boolean.TRUE.equals(CliJson.member(plan, "losesData")) && !loseData) {
             throw new CliException(
                     ExitCode.CONFLICT,
-                    "nothing was changed: say --lose-data if what only this node has may be lost");
+                    "nothing was changed: some data exists only on this node; pass --lose-data to accept its loss");
         }
-        confirm(yes, "Have another node take the place of " + NodeDisplayName.of(plan, node) + "?");
+        confirm(yes, "Replace node " + NodeDisplayName.of(plan, node) + "?");
         Object invitation =
                 Boolean.TRUE.equals(CliJson.member(plan, "needsMachine"))
                         ? client.post("/cluster/invitations", Map.of("address", address))
@@ -109,8 +109,8 @@ final class ReplaceNodeCommand extends AdminCommand {
         printResult(
                 invitation == null ? plan : invitation,
                 noWait
-                        ? "the cluster does the rest: see 'mainstay cluster status'"
-                        : "another node has taken the place of " + NodeDisplayName.of(plan, node));
+                        ? "the replacement continues in the background: see 'mainstay cluster status'"
+                        : "replaced node " + NodeDisplayName.of(plan, node));
         return ExitCode.OK;
     }
 
@@ -119,7 +119,7 @@ final class ReplaceNodeCommand extends AdminCommand {
     }
 
     private static TextTable stepTable(@Nullable Object plan) {
-        TextTable table = new TextTable("what happens");
+        TextTable table = new TextTable("plan");
         CliJson.list(plan, "steps").forEach(table::row);
         return table;
     }
@@ -128,7 +128,7 @@ final class ReplaceNodeCommand extends AdminCommand {
         if (invitation == null || !printsProgress()) {
             return;
         }
-        out().println("Type this on the new machine, within an hour:");
+        out().println("Run this on the new machine within one hour:");
         out().println();
         out().println(InviteNodeCommand.joinCommand(invitation));
         out().println();
@@ -154,7 +154,7 @@ final class ReplaceNodeCommand extends AdminCommand {
             if (pollsNotLeaving > MAX_POLLS_NOT_LEAVING) {
                 throw new CliException(
                         ExitCode.CONFLICT,
-                        "node %s stays: somebody has taken that back".formatted(TextTable.text(node)));
+                        "the replacement was cancelled: node %s stays in the cluster".formatted(TextTable.text(node)));
             }
             long votes =
                     CliJson.list(cluster, "groups").stream()
@@ -162,8 +162,8 @@ final class ReplaceNodeCommand extends AdminCommand {
                             .count();
             String state =
                     votes == 0
-                            ? "Nothing needs it any more."
-                            : "Others have yet to take its place in " + votes + " raft groups.";
+                            ? "The old node is no longer a voter in any raft group."
+                            : "The old node is still a voter in " + votes + " raft groups.";
             if (printsProgress() && !state.equals(previousState)) {
                 out().println(state);
                 out().flush();
@@ -173,7 +173,7 @@ final class ReplaceNodeCommand extends AdminCommand {
                 TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new CliException(ExitCode.INTERRUPTED, "the cluster goes on without you");
+                throw new CliException(ExitCode.INTERRUPTED, "interrupted; the replacement continues in the background");
             }
         }
     }

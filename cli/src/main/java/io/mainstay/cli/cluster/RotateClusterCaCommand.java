@@ -12,8 +12,8 @@ import java.util.Map;
 @Command(
         name = "replace-authority",
         description = {
-            "Gives all nodes certificates of a new authority, while they work. A node that was taken out knows the key of the old one: with this it is worth nothing.",
-            "All nodes must be there. Open invitations end with it. If it is interrupted, the same again goes on."
+            "Rotates the cluster CA and the certificates of all nodes, without downtime. A removed node knows the old CA key; this makes that key useless.",
+            "All nodes must be up. Unused invitations become invalid. If it is interrupted, run it again to resume."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -24,7 +24,7 @@ final class RotateClusterCaCommand extends AdminCommand {
     @Override
     protected int run(AdminClient client) {
         Object response = client.post("/cluster/authority", Map.of());
-        printResult(response, "all nodes have certificates of a new authority");
+        printResult(response, "all nodes have certificates from the new CA");
         return ExitCode.OK;
     }
 }

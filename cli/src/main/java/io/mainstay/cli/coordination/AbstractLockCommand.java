@@ -23,20 +23,20 @@ abstract class AbstractLockCommand extends AdminCommand {
             arity = "1..*",
             paramLabel = "COMMAND",
             description =
-                    "What runs while the lock is held, after --. It finds the token in MAINSTAY_TOKEN_OF_LOCK: whatever the lock guards should refuse a token below one that it has seen.")
+                    "Program to run while the lock is held, after --. It gets the fencing token in MAINSTAY_TOKEN_OF_LOCK; the guarded resource should reject a token lower than one it has seen.")
     private List<String> command = new ArrayList<>();
 
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            description = "Waits so long for the lock at most (default: for ever).")
+            description = "Max time to wait for the lock (default: no limit).")
     private long waitSeconds = Long.MAX_VALUE / 1_000_000_000L;
 
     @Option(
             names = "--session",
             paramLabel = "SECONDS",
             description =
-                    "Others get the lock after so much silence of this process or its machine (default: ${DEFAULT-VALUE}).")
+                    "Session timeout: the lock is released after this long without a heartbeat from this process (default: ${DEFAULT-VALUE}).")
     private int sessionSeconds = 15;
 
     abstract int permits();
@@ -72,7 +72,7 @@ abstract class AbstractLockCommand extends AdminCommand {
             if (lock.isLost()) {
                 throw new CliException(
                         ExitCode.FAILED,
-                        "the node was silent for too long, others may have the lock: the program was ended");
+                        "lock lost: the session expired or the node was unreachable for too long, so the program was terminated");
             }
             return code;
         } catch (InterruptedException stopped) {

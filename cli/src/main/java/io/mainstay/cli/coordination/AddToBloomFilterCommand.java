@@ -22,7 +22,7 @@ import java.util.Map;
 @Command(
         name = "add",
         description =
-                "Adds keys, and makes the filter with the first of them. Without a KEY they come by standard input, one a line.",
+                "Adds keys to a Bloom filter, and creates the filter if needed. Without KEY, reads one key per line from standard input.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay filter add products 4711 4712",
@@ -32,17 +32,17 @@ final class AddToBloomFilterCommand extends AdminCommand {
 
     private static final int BATCH_SIZE = 5_000;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the filter.")
     private String name = "";
 
-    @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY", description = "What is added.")
+    @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY", description = "Keys to add.")
     private List<String> keys = List.of();
 
     @Option(
             names = "--expected",
             paramLabel = "N",
             description =
-                    "How many keys there will be, up to 5 million; counts when the filter is made (default: ${DEFAULT-VALUE}).")
+                    "Expected number of keys, up to 5 million; used only when the filter is created (default: ${DEFAULT-VALUE}).")
     private int expected = 100_000;
 
     @Override

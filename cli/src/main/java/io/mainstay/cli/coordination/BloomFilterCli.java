@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "filter",
         description =
-                "Sets of keys that take little room: of a key that was added they say so always, of another one they are wrong once in a hundred times.",
+                "Bloom filters: compact key sets with no false negatives and about one false positive in 100 lookups.",
         subcommands = {AddToBloomFilterCommand.class, QueryBloomFilterCommand.class, DeleteBloomFilterCommand.class},
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",

@@ -7,13 +7,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "cache",
         description =
-                "Texts that one process makes for all: services ask for them by the Java library or by HTTP.",
+                "Shared cache: one client loads a missing key while the others wait. Services use it through the Java library or HTTP.",
         subcommands = {GetCacheEntryCommand.class, SetCacheEntryCommand.class, DeleteCacheEntryCommand.class},
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay cache get products 4711",
-            "  mainstay cache delete products 4711    after a change: the next one who asks makes it anew"
+            "  mainstay cache delete products 4711    invalidates the key; the next reader reloads it"
         })
 final class CacheCli {
     @Option(

@@ -10,19 +10,19 @@ import picocli.CommandLine.Parameters;
 /// `mainstay filter delete`
 @Command(
         name = "delete",
-        description = "Deletes a filter.",
+        description = "Deletes a Bloom filter.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay filter delete products"})
 final class DeleteBloomFilterCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the filter.")
     private String name = "";
 
     @Override
     protected int run(AdminClient client) {
         printResult(
                 client.delete("/coordination/filters/" + AdminClient.encodeSegment(name)),
-                name + " is deleted");
+                name + " deleted");
         return ExitCode.OK;
     }
 }

@@ -11,20 +11,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description =
-                "Forgets a text that is no longer right. Who makes it at this moment does not keep it either.",
+                "Invalidates a cache entry. The result of a load in progress is not cached either.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay cache delete products 4711"})
 final class DeleteCacheEntryCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "CACHE", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "CACHE", description = "Name of the cache.")
     private String cache = "";
 
-    @Parameters(index = "1", paramLabel = "KEY", description = "Which text.")
+    @Parameters(index = "1", paramLabel = "KEY", description = "Key of the entry.")
     private String key = "";
 
     @Override
     protected int run(AdminClient client) {
-        printResult(client.delete(GetCacheEntryCommand.path(cache, key)), key + " is forgotten");
+        printResult(client.delete(GetCacheEntryCommand.path(cache, key)), key + " deleted");
         return ExitCode.OK;
     }
 }

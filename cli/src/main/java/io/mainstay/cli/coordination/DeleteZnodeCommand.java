@@ -22,21 +22,21 @@ final class DeleteZnodeCommand extends AdminCommand {
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
-    @Parameters(index = "0", paramLabel = "PATH", description = "Its path.")
+    @Parameters(index = "0", paramLabel = "PATH", description = "Path of the znode.")
     private String path = "";
 
-    @Option(names = "--all", description = "Also all that is below it, in one step.")
+    @Option(names = "--all", description = "Deletes the whole subtree recursively and atomically.")
     private boolean all;
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
     protected int run(AdminClient client) {
         if (all) {
-            confirm(yes, "Delete " + path + " and all below it?");
+            confirm(yes, "Delete " + path + " and all its descendants?");
         }
-        printResult(client.delete(znodes.znodePath(path) + "&all=" + all), path + " is deleted");
+        printResult(client.delete(znodes.znodePath(path) + "&all=" + all), path + " deleted");
         return ExitCode.OK;
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 /// `mainstay ids`
 @Command(
         name = "ids",
-        description = "Makes ids that rise with time and that nobody else ever gets.",
+        description = "Generates unique, time-ordered ids (Snowflake ids).",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay ids --count 5"})
 public final class GenerateIdsCommand extends AdminCommand {
@@ -22,7 +22,7 @@ public final class GenerateIdsCommand extends AdminCommand {
     @Option(
             names = "--count",
             paramLabel = "N",
-            description = "How many, 1 to 10,000 (default: ${DEFAULT-VALUE}).")
+            description = "Number of ids, 1 to 10,000 (default: ${DEFAULT-VALUE}).")
     private int count = 1;
 
     @Override

@@ -11,15 +11,15 @@ import picocli.CommandLine.Parameters;
 /// `mainstay cache get`
 @Command(
         name = "get",
-        description = "Prints a text that is there; exit code 5 if it is not.",
+        description = "Prints a cached value. Exit code 5 on a cache miss.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay cache get products 4711"})
 final class GetCacheEntryCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "CACHE", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "CACHE", description = "Name of the cache.")
     private String cache = "";
 
-    @Parameters(index = "1", paramLabel = "KEY", description = "Which text.")
+    @Parameters(index = "1", paramLabel = "KEY", description = "Key of the entry.")
     private String key = "";
 
     static String path(String cache, String key) {
@@ -31,7 +31,7 @@ final class GetCacheEntryCommand extends AdminCommand {
     protected int run(AdminClient client) {
         Object response = client.get(path(cache, key));
         Object text = CliJson.member(response, "value");
-        printResult(response, text == null ? "(known not to exist)" : text.toString());
+        printResult(response, text == null ? "(cached as absent)" : text.toString());
         return ExitCode.OK;
     }
 }

@@ -15,14 +15,14 @@ import java.util.Base64;
 @Command(
         name = "get",
         description =
-                "Prints the data of a znode as it is; with -o json also who may do what, times and versions.",
+                "Prints the raw data of a znode. With -o json, also its ACL, timestamps and versions.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay znode get /config/shop", "  mainstay znode get /config/shop -o json"})
 final class GetZnodeCommand extends AdminCommand {
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
-    @Parameters(index = "0", paramLabel = "PATH", description = "Its path.")
+    @Parameters(index = "0", paramLabel = "PATH", description = "Path of the znode.")
     private String path = "";
 
     @Override

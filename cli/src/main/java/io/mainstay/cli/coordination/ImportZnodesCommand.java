@@ -25,7 +25,7 @@ import java.util.Map;
 @Command(
         name = "import",
         description = {
-            "Copies the tree of a ZooKeeper with its ACLs, versions, sequence counters, zxids and times, and verifies the copy. Ephemeral znodes are left out: their clients create them again.",
+            "Copies the tree of a ZooKeeper with its ACLs, versions, sequence counters, zxids and timestamps, and verifies the copy. Ephemeral znodes are skipped: their clients recreate them.",
             "Znodes that exist here are overwritten. Nothing is changed in the source."
         },
         footerHeading = "%nExamples:%n",
@@ -41,7 +41,7 @@ final class ImportZnodesCommand extends AdminCommand {
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "HOST:PORT", description = "A running ZooKeeper.")
+    @Parameters(arity = "0..1", paramLabel = "HOST:PORT", description = "Address of a running ZooKeeper.")
     private @Nullable String from;
 
     @Option(
@@ -54,22 +54,22 @@ final class ImportZnodesCommand extends AdminCommand {
     @Option(
             names = "--data-log-dir",
             paramLabel = "DIR",
-            description = "Its dataLogDir, if that is another directory.")
+            description = "ZooKeeper's dataLogDir, if it differs from its dataDir.")
     private @Nullable Path logDir;
 
-    @Option(names = "--path", paramLabel = "PATH", description = "Only this and what is below it.")
+    @Option(names = "--path", paramLabel = "PATH", description = "Imports only this subtree.")
     private String path = "/";
 
     @Option(
             names = "--auth",
             paramLabel = "NAME:PASSWORD",
-            description = "Credentials of the scheme digest for the running ZooKeeper.")
+            description = "Digest credentials for the running ZooKeeper.")
     private @Nullable String auth;
 
     @Option(
             names = "--allow-writers",
             description =
-                    "Imports although clients are changing the running ZooKeeper. The copy may be inconsistent: for trials.")
+                    "Imports even while clients write to the running ZooKeeper. The result may be inconsistent: use it for trial runs.")
     private boolean allowWriters;
 
     @Option(
@@ -78,7 +78,7 @@ final class ImportZnodesCommand extends AdminCommand {
                     "Deletes znodes within the imported subtrees that the source does not have.")
     private boolean prune;
 
-    @Option(names = "--merge", description = "Keeps such znodes.")
+    @Option(names = "--merge", description = "Keeps znodes within the imported subtrees that the source does not have.")
     private boolean merge;
 
     @Override
@@ -92,7 +92,7 @@ final class ImportZnodesCommand extends AdminCommand {
             failOn(
                     upload.leftovers(),
                     ExitCode.CONFLICT,
-                    "nothing was imported: these znodes exist here but not in the source. Give --prune to delete them, or --merge to keep them");
+                    "nothing was imported: these znodes exist here but not in the source. Pass --prune to delete them, or --merge to keep them");
         }
         upload.begin();
         try {
@@ -107,7 +107,7 @@ final class ImportZnodesCommand extends AdminCommand {
             if (!logTimes.equals(logTimes())) {
                 throw new CliException(
                         ExitCode.CONFLICT,
-                        "the transaction logs changed meanwhile. Stop ZooKeeper, or give --allow-writers for a trial");
+                        "the transaction logs changed during the import. Stop ZooKeeper, or pass --allow-writers for a trial run");
             }
             upload.enableExpiry();
         } catch (CliException e) {
@@ -122,10 +122,10 @@ final class ImportZnodesCommand extends AdminCommand {
     }
 
     private void checkOptions() {
-        require((from == null) != (dataDir == null), "give either HOST:PORT or --data-dir");
-        require(logDir == null || dataDir != null, "--data-log-dir needs --data-dir");
-        require(from != null || auth == null, "--auth needs HOST:PORT");
-        require(!prune || !merge, "give either --prune or --merge");
+        require((from == null) != (dataDir == null), "specify either HOST:PORT or --data-dir");
+        require(logDir == null || dataDir != null, "--data-log-dir requires --data-dir");
+        require(from != null || auth == null, "--auth requires HOST:PORT");
+        require(!prune || !merge, "--prune and --merge are mutually exclusive");
         require(
                 path.equals("/") || (path.startsWith("/") && !path.endsWith("/")),
                 "--path must look like /name/name");
@@ -177,7 +177,7 @@ final class ImportZnodesCommand extends AdminCommand {
                 failOn(
                         changes(tree, server.read(path)),
                         ExitCode.CONFLICT,
-                        "nothing was imported: the source changed while it was read. Stop its clients, or give --allow-writers for a trial");
+                        "nothing was imported: the source changed while it was read. Stop its clients, or pass --allow-writers for a trial run");
             }
             tree.warn(
                     "a running ZooKeeper does not reveal containers and TTLs, so such znodes are persistent here; --data-dir keeps them");
@@ -205,7 +205,7 @@ final class ImportZnodesCommand extends AdminCommand {
         try {
             return Integer.parseInt(text);
         } catch (NumberFormatException cause) {
-            throw new CliException(ExitCode.USAGE, "'" + text + "' is no port", cause);
+            throw new CliException(ExitCode.USAGE, "'" + text + "' is not a valid port", cause);
         }
     }
 
@@ -235,11 +235,11 @@ final class ImportZnodesCommand extends AdminCommand {
         result.put("zxid", source.zxid());
         printResult(
                 result,
-                "%d znodes are copied and verified up to zxid 0x%x; %d ephemeral znodes are left out%s"
+                "copied and verified %d znodes up to zxid 0x%x; skipped %d ephemeral znodes%s"
                         .formatted(
                                 source.all().size(),
                                 source.zxid(),
                                 source.ephemerals(),
-                                prune ? ", %d znodes are deleted".formatted(pruned) : ""));
+                                prune ? "; deleted %d znodes".formatted(pruned) : ""));
     }
 }

@@ -30,11 +30,11 @@ final class JuteInput extends DataInputStream {
 
     byte[] readExactly(int length) throws IOException {
         if (length < 0) {
-            throw new IOException("a field has the length " + length);
+            throw new IOException("a field has the invalid length " + length);
         }
         byte[] bytes = readNBytes(length);
         if (bytes.length < length) {
-            throw new EOFException("a field ends early");
+            throw new EOFException("a field is truncated");
         }
         return bytes;
     }

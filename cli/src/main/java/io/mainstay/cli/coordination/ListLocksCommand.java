@@ -17,7 +17,7 @@ import java.util.List;
 /// `mainstay locks`
 @Command(
         name = "locks",
-        description = "Lists who holds locks, semaphores and leaderships, and how many wait.",
+        description = "Lists the holders of locks, semaphores and leader elections, and the number of waiters.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay locks", "  mainstay locks --watch"})
 final class ListLocksCommand extends AdminCommand {

@@ -25,7 +25,7 @@ final class ListZnodesCommand extends AdminCommand {
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "PATH", description = "Its path (default: /).")
+    @Parameters(arity = "0..1", paramLabel = "PATH", description = "Path of the znode (default: /).")
     private String path = "/";
 
     @Override
@@ -37,7 +37,7 @@ final class ListZnodesCommand extends AdminCommand {
     }
 
     private static TextTable table(List<@Nullable Object> items) {
-        TextTable table = new TextTable("path", "bytes", "children", "version", "ends with session");
+        TextTable table = new TextTable("path", "bytes", "children", "version", "ephemeral owner");
         for (Object item : items) {
             table.row(
                     CliJson.member(item, "path"),

@@ -17,20 +17,20 @@ import java.util.List;
 /// `mainstay znode tree`
 @Command(
         name = "tree",
-        description = "Prints a znode and what is below it, a line for each.",
+        description = "Prints a subtree, one znode per line.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay znode tree /services", "  mainstay znode tree --depth 2"})
 final class PrintZnodeTreeCommand extends AdminCommand {
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "PATH", description = "Its path (default: /).")
+    @Parameters(arity = "0..1", paramLabel = "PATH", description = "Path of the znode (default: /).")
     private String path = "/";
 
     @Option(
             names = "--depth",
             paramLabel = "N",
-            description = "Levels below it (default: ${DEFAULT-VALUE}).")
+            description = "Max depth below PATH (default: ${DEFAULT-VALUE}).")
     private int depth = 10;
 
     @Override

@@ -12,15 +12,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "has",
         description =
-                "Says whether a key may have been added; exit code 1 if it certainly was not.",
+                "Checks whether a Bloom filter might contain a key. Exit code 1 if it definitely does not.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay filter has products 4711"})
 final class QueryBloomFilterCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the filter.")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "KEY", description = "Which one.")
+    @Parameters(index = "1", paramLabel = "KEY", description = "Key to look up.")
     private String key = "";
 
     @Override

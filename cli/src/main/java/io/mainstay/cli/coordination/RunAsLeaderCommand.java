@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "elect",
         description =
-                "Waits until this process is the leader, runs a program as such, and ends with its exit code. 'mainstay locks' shows who leads.",
+                "Leader election: waits until this process is the leader, runs a program, and exits with its exit code. 'mainstay locks' shows the leader.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay elect scheduler --as 10.0.0.5:9000 -- ./scheduler.sh"})
 final class RunAsLeaderCommand extends AbstractLockCommand {
@@ -15,7 +15,7 @@ final class RunAsLeaderCommand extends AbstractLockCommand {
     @Option(
             names = "--as",
             paramLabel = "TEXT",
-            description = "What others see of the leader, for example its address.")
+            description = "Leader data that other clients can read, such as its address.")
     private String data = "";
 
     @Override

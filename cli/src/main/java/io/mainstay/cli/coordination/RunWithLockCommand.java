@@ -7,18 +7,18 @@ import picocli.CommandLine.Option;
 @Command(
         name = "lock",
         description =
-                "Runs a program while nobody else holds the lock, and ends with its exit code. Who waits gets it in the order of asking.",
+                "Runs a program while holding a distributed lock, and exits with its exit code. Waiters get the lock in FIFO order.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay lock nightly-report -- ./report.sh",
-            "  mainstay lock nightly-report --wait 0 -- ./report.sh     not at all if somebody has it",
-            "  mainstay lock catalogue --shared -- ./read.sh            together with others who share it"
+            "  mainstay lock nightly-report --wait 0 -- ./report.sh     fails at once if the lock is held",
+            "  mainstay lock catalogue --shared -- ./read.sh            runs alongside other shared holders"
         })
 final class RunWithLockCommand extends AbstractLockCommand {
 
     @Option(
             names = "--shared",
-            description = "With others who say so, too, and with nobody who does not.")
+            description = "Takes a shared (read) lock, which excludes only exclusive holders.")
     private boolean shared;
 
     @Override

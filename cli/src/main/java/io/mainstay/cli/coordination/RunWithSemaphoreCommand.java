@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "semaphore",
         description =
-                "Runs a program while at most so many others do, and ends with its exit code.",
+                "Runs a program while holding one permit of a distributed semaphore, and exits with its exit code.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay semaphore transcoding --of 4 -- ./transcode.sh film.mov"})
 final class RunWithSemaphoreCommand extends AbstractLockCommand {
@@ -16,7 +16,7 @@ final class RunWithSemaphoreCommand extends AbstractLockCommand {
             names = "--of",
             required = true,
             paramLabel = "N",
-            description = "How many may run at one time; all say the same.")
+            description = "Total number of permits. All callers must pass the same value.")
     private int totalPermits = 1;
 
     @Override

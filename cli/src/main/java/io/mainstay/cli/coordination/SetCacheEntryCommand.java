@@ -15,26 +15,26 @@ import java.util.Map;
 /// `mainstay cache set`
 @Command(
         name = "set",
-        description = "Says what a text is from now on, for example before a rush.",
+        description = "Sets a cache entry, for example to warm the cache before a traffic peak.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay cache set products 4711 '{\"name\":\"lamp\"}' --seconds 3600"})
 final class SetCacheEntryCommand extends AdminCommand {
 
     private static final int MILLIS_PER_SECOND = 1_000;
 
-    @Parameters(index = "0", paramLabel = "CACHE", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "CACHE", description = "Name of the cache.")
     private String cache = "";
 
-    @Parameters(index = "1", paramLabel = "KEY", description = "Which text.")
+    @Parameters(index = "1", paramLabel = "KEY", description = "Key of the entry.")
     private String key = "";
 
-    @Parameters(index = "2", paramLabel = "TEXT", description = "What it is.")
+    @Parameters(index = "2", paramLabel = "TEXT", description = "The value.")
     private String text = "";
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "How long it lasts, up to 24 days (default: ${DEFAULT-VALUE}).")
+            description = "Time to live (TTL), up to 24 days (default: ${DEFAULT-VALUE}).")
     private int seconds = 600;
 
     @Override
@@ -44,7 +44,7 @@ final class SetCacheEntryCommand extends AdminCommand {
                         GetCacheEntryCommand.path(cache, key),
                         Map.of("value", text, "ttlMs", (long) seconds * MILLIS_PER_SECOND));
         if (!Boolean.TRUE.equals(CliJson.member(response, "kept"))) {
-            throw new CliException(ExitCode.FAILED, "the cache cannot be changed now");
+            throw new CliException(ExitCode.FAILED, "the entry was not stored: the cache cannot be updated at the moment");
         }
         printResult(response, key + " is set");
         return ExitCode.OK;

@@ -15,29 +15,29 @@ import java.util.Map;
 /// `mainstay znode set`
 @Command(
         name = "set",
-        description = "Makes a znode, or changes the data of the one that is there.",
+        description = "Creates a znode, or sets the data of an existing one.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay znode set /config/shop 'tax=19' --parents",
-            "  mainstay znode set /config/shop 'tax=20' --version 0    only if nobody changed it since"
+            "  mainstay znode set /config/shop 'tax=20' --version 0    only if its version is still 0"
         })
 final class SetZnodeCommand extends AdminCommand {
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
-    @Parameters(index = "0", paramLabel = "PATH", description = "Its path.")
+    @Parameters(index = "0", paramLabel = "PATH", description = "Path of the znode.")
     private String path = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "TEXT", description = "Its data.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "TEXT", description = "Data of the znode.")
     private String text = "";
 
-    @Option(names = "--parents", description = "Makes the znodes above it that are missing.")
+    @Option(names = "--parents", description = "Creates missing parent znodes.")
     private boolean parents;
 
     @Option(
             names = "--version",
             paramLabel = "N",
-            description = "The version that it must have (default: any).")
+            description = "Expected version (default: any).")
     private int version = -1;
 
     @Override

@@ -18,28 +18,28 @@ import java.util.Map;
 @Command(
         name = "counter",
         description =
-                "Adds to a counter that the whole cluster shares, and prints its value. Without a number it only prints it.",
+                "Adds to a cluster-wide counter and prints its value. Without DELTA, only prints the value.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay counter seats 200",
-            "  mainstay counter seats -2 --least 0    takes two if there are two; exit code 6 if not"
+            "  mainstay counter seats -2 --least 0    subtracts 2 if at least 2 remain; else exit code 6"
         })
 public final class SharedCounterCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the counter.")
     private String name = "";
 
     @Parameters(
             index = "1",
             arity = "0..1",
-            paramLabel = "MORE",
-            description = "What is added, up to a billion; below 0 it is taken away.")
+            paramLabel = "DELTA",
+            description = "Amount to add, up to one billion; a negative amount is subtracted.")
     private @Nullable Integer delta;
 
     @Option(
             names = "--least",
             paramLabel = "N",
-            description = "Changes nothing if the counter would fall below.")
+            description = "Minimum value: changes nothing if the counter would fall below it.")
     private @Nullable Integer min;
 
     @Override

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay znode`
 @Command(
         name = "znode",
-        description = "The tree that ZooKeeper's clients use.",
+        description = "Reads, writes and imports the znodes that ZooKeeper clients use.",
         subcommands = {
             ListZnodesCommand.class,
             GetZnodeCommand.class,
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  mainstay znode ls /services",
             "  mainstay znode get /config/shop",
-            "  mainstay znode import zookeeper.example.com:2181    takes over the tree of a running ZooKeeper"
+            "  mainstay znode import zookeeper.example.com:2181    imports the tree of a running ZooKeeper"
         })
 final class ZnodeCli {
     @Option(

@@ -55,7 +55,7 @@ final class ZnodeImportSource {
     void noteSkipped(String path) {
         if (path.equals("/mainstay")) {
             warn(
-                    "/mainstay is reserved and was not imported; name what you need below it with --path");
+                    "/mainstay is reserved and was not imported; select a subtree of it with --path");
         } else if (ZnodeRecord.parent(path).equals(QUOTAS)) {
             warn("quotas were not imported; --path " + QUOTAS + " imports them");
         }
@@ -118,7 +118,7 @@ final class ZnodeImportSource {
                 } else if (acl.scheme().equals("digest") && acl.id().endsWith(":x")) {
                     problems.add(
                             znode.path
-                                    + " has a masked password hash in its ACL: give --auth of a user with the ADMIN permission, or use --data-dir");
+                                    + " has a masked password hash in its ACL: pass --auth for a user with the ADMIN permission, or use --data-dir");
                 }
             }
         }

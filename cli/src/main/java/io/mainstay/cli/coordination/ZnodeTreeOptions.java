@@ -19,7 +19,7 @@ final class ZnodeTreeOptions {
             names = "--tree",
             paramLabel = "N",
             description =
-                    "Which tree: 2 is that of the first port of 'zookeeper.tree-ports' (default: ${DEFAULT-VALUE}).")
+                    "Number of the znode tree: 2 is served on the first port of 'zookeeper.tree-ports' (default: ${DEFAULT-VALUE}).")
     private int tree = 1;
 
     /// The path of the call that concerns one znode.

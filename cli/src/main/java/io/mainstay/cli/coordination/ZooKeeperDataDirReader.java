@@ -131,7 +131,7 @@ final class ZooKeeperDataDirReader {
             }
         } catch (IOException e) {
             throw new IOException(
-                    "cannot read %s (%s); without this file the snapshot before it is used"
+                    "cannot read %s (%s); move this file away to use the previous snapshot"
                             .formatted(file, e),
                     e);
         }
@@ -185,7 +185,7 @@ final class ZooKeeperDataDirReader {
         // A snapshot at the start of an epoch has no transaction of its own.
         if (lastLoggedZxid < 0 || (lastLoggedZxid < snapshotZxid && (int) snapshotZxid != 0)) {
             throw new IOException(
-                    "the transaction logs in %s are missing or end before the snapshot at zxid 0x%x: give ZooKeeper's dataLogDir with --data-log-dir"
+                    "the transaction logs in %s are missing or end before the snapshot at zxid 0x%x: pass ZooKeeper's dataLogDir with --data-log-dir"
                             .formatted(directory, snapshotZxid));
         }
     }
@@ -225,7 +225,7 @@ final class ZooKeeperDataDirReader {
         long checksum = header.getLong();
         int length = header.getInt();
         if (length < 0) {
-            throw new IOException("a record has the length " + length);
+            throw new IOException("a record has the invalid length " + length);
         }
         byte[] record = in.readNBytes(length);
         int end = in.read();

@@ -206,7 +206,7 @@ final class ZooKeeperServerReader implements AutoCloseable {
         try {
             int length = in.readInt();
             if (length < 0 || length > MAX_RESPONSE_BYTES) {
-                throw new IOException("a response of " + length + " bytes: is this a ZooKeeper?");
+                throw new IOException("invalid response length of " + length + " bytes: is this a ZooKeeper server?");
             }
             return new JuteInput(in.readExactly(length));
         } catch (EOFException closed) {
@@ -230,10 +230,10 @@ final class ZooKeeperServerReader implements AutoCloseable {
             case NO_NODE -> null;
             case NO_AUTH ->
                     throw new IOException(
-                            "no permission to read %s: give --auth name:password, or use --data-dir"
+                            "no permission to read %s: pass --auth name:password, or use --data-dir"
                                     .formatted(subject));
-            case AUTH_FAILED -> throw new IOException("the name or password of --auth is refused");
-            default -> throw new IOException("error %d for %s".formatted(error, subject));
+            case AUTH_FAILED -> throw new IOException("authentication failed: check the name and password in --auth");
+            default -> throw new IOException("ZooKeeper returned error %d for %s".formatted(error, subject));
         };
     }
 

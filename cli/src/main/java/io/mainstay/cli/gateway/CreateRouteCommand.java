@@ -18,7 +18,7 @@ import java.util.TreeMap;
 @Command(
         name = "create",
         description =
-                "Makes a route, or takes the place of the one with its id. Predicates and filters are written as in Spring Cloud Gateway.",
+                "Creates a route, or replaces the one with the same id. Predicates and filters use Spring Cloud Gateway syntax.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay route create orders lb://orders --when Path=/orders/**",
@@ -26,35 +26,35 @@ import java.util.TreeMap;
         })
 final class CreateRouteCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "ROUTE", description = "Its id.")
+    @Parameters(index = "0", paramLabel = "ROUTE", description = "Id of the route.")
     private String route = "";
 
     @Parameters(
             index = "1",
             paramLabel = "URI",
             description =
-                    "Where it leads: http://host:port, or lb://service for what is registered.")
+                    "Upstream: http://host:port, or lb://service for a registered service.")
     private String uri = "";
 
     @Option(
             names = "--when",
             paramLabel = "PREDICATE",
-            description = "What a request must be like; all given must hold.")
+            description = "A predicate; may be repeated, and all must match.")
     private List<String> predicates = new ArrayList<>();
 
-    @Option(names = "--do", paramLabel = "FILTER", description = "What is changed on the way.")
+    @Option(names = "--do", paramLabel = "FILTER", description = "A filter for the request or response; may be repeated.")
     private List<String> filters = new ArrayList<>();
 
     @Option(
             names = "--order",
             paramLabel = "N",
-            description = "The lowest is asked first (default 0).")
+            description = "Match order, lowest first (default 0).")
     private int order;
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "Metadata, as response-timeout=5s.")
+            description = "Route metadata, such as response-timeout=5s.")
     private Map<String, String> metadata = new TreeMap<>();
 
     @Override

@@ -11,15 +11,15 @@ import picocli.CommandLine.Parameters;
 /// `mainstay route delete`
 @Command(
         name = "delete",
-        description = "Deletes a route. Requests under way end as they began.",
+        description = "Deletes a route. Requests in flight complete on the old route.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay route delete orders --yes"})
 final class DeleteRouteCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "ROUTE", description = "Its id.")
+    @Parameters(paramLabel = "ROUTE", description = "Id of the route.")
     private String route = "";
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override

@@ -22,24 +22,24 @@ import java.util.Map;
 @Command(
         name = "explain",
         description =
-                "Says which route a request would take, what each filter would change, and where it would go. Nothing is sent.",
+                "Shows which route would match a request, what each filter would change, and the upstream. No request is sent.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay route explain http://shop.example/orders/42 -H 'X-User: ann'"})
 final class ExplainRouteCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "URL", description = "Address as the client would ask for it.")
+    @Parameters(paramLabel = "URL", description = "URL that the client would request.")
     private String url = "";
 
     @Option(
             names = {"-X", "--method"},
             paramLabel = "METHOD",
-            description = "Method (default GET).")
+            description = "HTTP method (default GET).")
     private String method = "GET";
 
     @Option(
             names = {"-H", "--header"},
             paramLabel = "NAME: VALUE",
-            description = "A header; can be given more than once.")
+            description = "A request header; may be repeated.")
     private List<String> headers = new ArrayList<>();
 
     @Override
@@ -65,11 +65,11 @@ final class ExplainRouteCommand extends AdminCommand {
         TextTable table = new TextTable("request", "");
         for (Object skipped : CliJson.list(response, "passedOver")) {
             table.row(
-                    "not " + CliJson.member(skipped, "route"),
-                    "lacks " + CliJson.member(skipped, "missing"));
+                    "skipped " + CliJson.member(skipped, "route"),
+                    "does not match " + CliJson.member(skipped, "missing"));
         }
         Object route = CliJson.member(response, "route");
-        table.row("route", "".equals(route) ? "none fits: 404" : route);
+        table.row("route", "".equals(route) ? "no route matches: 404" : route);
         if (CliJson.member(response, "variables") instanceof Map<?, ?> variables
                 && !variables.isEmpty()) {
             table.row("captured", variables);
@@ -78,20 +78,20 @@ final class ExplainRouteCommand extends AdminCommand {
             List<?> changes = CliJson.list(step, "changes");
             table.row(
                     CliJson.member(step, "filter"),
-                    changes.isEmpty() ? "changes nothing of the request" : changes.getFirst());
+                    changes.isEmpty() ? "does not change the request" : changes.getFirst());
             changes.stream().skip(1).forEach(change -> table.row(" ", change));
         }
         if (!"".equals(route)) {
             Object target = CliJson.member(response, "target");
             table.row(
-                    "".equals(target) ? "answer" : "goes to",
+                    "".equals(target) ? "response" : "upstream",
                     "".equals(target) ? CliJson.member(response, "answer") : target);
             Object maxDurationMs = CliJson.member(response, "longestMs");
             table.row(
-                    "takes at most",
+                    "max duration",
                     maxDurationMs instanceof Number ms && ms.longValue() > 0
-                            ? ms + " ms until the answer begins"
-                            : "no bound: set response-timeout");
+                            ? ms + " ms until the response starts"
+                            : "unbounded: set response-timeout");
             CliJson.list(response, "longest").forEach(part -> table.row(" ", part));
         }
         return table;

@@ -27,8 +27,8 @@ import java.util.TreeMap;
 @Command(
         name = "import",
         description = {
-            "Makes the routes of a Spring Cloud Gateway the gateway's routes: its application.yml or .properties, as it is.",
-            "What cannot be used is named with its line, and then nothing is changed. $${NAME} is filled in from --set and from the environment variable of that name."
+            "Replaces the gateway's routes with those of an unmodified Spring Cloud Gateway application.yml or .properties file.",
+            "Unsupported entries are reported with their line number, and then nothing is changed. $${NAME} is resolved from --set and from the environment variable of that name."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -37,26 +37,26 @@ import java.util.TreeMap;
         })
 final class ImportRoutesCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "FILE", description = "The file.")
+    @Parameters(paramLabel = "FILE", description = "The Spring configuration file.")
     private Path file = Path.of("");
 
-    @Option(names = "--add", description = "Routes that the file does not have stay.")
+    @Option(names = "--add", description = "Keeps existing routes that are not in the file.")
     private boolean add;
 
-    @Option(names = "--dry-run", description = "Says what is wrong and changes nothing.")
+    @Option(names = "--dry-run", description = "Validates the file and changes nothing.")
     private boolean dryRun;
 
     @Option(
             names = "--set",
             paramLabel = "NAME=VALUE",
-            description = "Value for $${NAME} in the file; can be given more than once.")
+            description = "Value for $${NAME} in the file; may be repeated.")
     private Map<String, String> variables = new TreeMap<>();
 
     @Option(
             names = "--profile",
             paramLabel = "NAME",
             split = ",",
-            description = "Active Spring profiles, instead of those that the file names.")
+            description = "Active Spring profiles; overrides those in the file.")
     private List<String> profiles = new ArrayList<>();
 
     @Override
@@ -83,7 +83,7 @@ final class ImportRoutesCommand extends AdminCommand {
         }
         rejectUnreadSiblings(CliJson.list(dryRunResult, "profiles"));
         if (dryRun) {
-            printResult(dryRunResult, RouteChangeSummary.routeCount(dryRunResult) + " can be used");
+            printResult(dryRunResult, RouteChangeSummary.routeCount(dryRunResult) + " passed validation");
             return ExitCode.OK;
         }
         Object response = client.postBytes(path.toString(), bytes);
@@ -107,7 +107,7 @@ final class ImportRoutesCommand extends AdminCommand {
                         && Files.exists(file.resolveSibling(name))) {
                     throw new CliException(
                             ExitCode.FAILED,
-                            "%s: Spring would read %s with it. Join both in a file with another name, separated by a line ---, and import that\nnothing was changed"
+                            "%s: Spring would also read %s. Combine both into a file with another name, separated by a line ---, and import that\nnothing was changed"
                                     .formatted(file, name));
                 }
             }
@@ -144,7 +144,7 @@ final class ImportRoutesCommand extends AdminCommand {
         try {
             return Files.readAllBytes(file);
         } catch (NoSuchFileException missing) {
-            throw new CliException(ExitCode.USAGE, "there is no file " + file, missing);
+            throw new CliException(ExitCode.USAGE, "file not found: " + file, missing);
         } catch (IOException unreadable) {
             throw new CliException(
                     ExitCode.USAGE, file + " cannot be read: " + unreadable, unreadable);

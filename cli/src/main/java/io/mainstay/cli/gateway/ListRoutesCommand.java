@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "list",
         description =
-                "Lists the routes in the order in which they are asked, with what they did on this node since it started.",
+                "Lists the routes in match order, with request counts, errors and latency on this node since it started.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay route list", "  mainstay route list --watch"})
 final class ListRoutesCommand extends AdminCommand {

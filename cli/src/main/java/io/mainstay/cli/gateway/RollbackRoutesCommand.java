@@ -11,12 +11,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "rollback",
         description =
-                "Makes the routes what they were at a revision of 'mainstay route history'. That is a change like others and can be undone.",
+                "Rolls the routes back to a revision from 'mainstay route history'. The rollback is a change like any other and can be undone.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay route rollback 412"})
 final class RollbackRoutesCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "REVISION", description = "The revision.")
+    @Parameters(paramLabel = "REVISION", description = "Revision to restore.")
     private long revision;
 
     @Override

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay route`
 @Command(
         name = "route",
-        description = "Routes of the gateway.",
+        description = "Manages the API gateway's routes.",
         subcommands = {
             ListRoutesCommand.class,
             ShowRouteCommand.class,

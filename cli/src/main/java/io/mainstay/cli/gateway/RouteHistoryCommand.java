@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 /// `mainstay route history`
 @Command(
         name = "history",
-        description = "Lists the last changes of the routes, the present state first.",
+        description = "Lists recent route changes, newest first.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay route history"})
 final class RouteHistoryCommand extends AdminCommand {

@@ -12,12 +12,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "show",
         description =
-                "Shows one route with its filters, its time-outs, and how long a request can take at the worst (0: there is no bound).",
+                "Shows a route with its filters, timeouts and worst-case request duration (0: unbounded).",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay route show orders"})
 final class ShowRouteCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "ROUTE", description = "Its id.")
+    @Parameters(paramLabel = "ROUTE", description = "Id of the route.")
     private String route = "";
 
     @Override

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 /// `mainstay job list`
 @Command(
         name = "list",
-        description = "Shows all jobs, when they are due, and the transaction of the last time.",
+        description = "Lists the jobs with their next run time and the transaction of their last run.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay job list"})
 final class ListJobsCommand extends AdminCommand {
@@ -30,7 +30,7 @@ final class ListJobsCommand extends AdminCommand {
     }
 
     private static TextTable table(@Nullable Object response) {
-        TextTable table = new TextTable("name", "when", "zone", "calls", "next", "last", "transaction");
+        TextTable table = new TextTable("name", "schedule", "zone", "target", "next", "last", "transaction");
         for (Object item : CliJson.list(response, "items")) {
             table.row(
                     CliJson.member(item, "name"),

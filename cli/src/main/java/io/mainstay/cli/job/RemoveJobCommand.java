@@ -10,17 +10,17 @@ import picocli.CommandLine.Parameters;
 /// `mainstay job remove`
 @Command(
         name = "remove",
-        description = "Removes a job; a call that has begun goes on.",
+        description = "Removes a job. A run in progress continues.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay job remove nightly-report"})
 final class RemoveJobCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "JOB", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "JOB", description = "Name of the job.")
     private String name = "";
 
     @Override
     protected int run(AdminClient client) {
-        printResult(client.delete("/jobs/" + AdminClient.encodeSegment(name)), "job " + name + " is gone");
+        printResult(client.delete("/jobs/" + AdminClient.encodeSegment(name)), "job " + name + " removed");
         return ExitCode.OK;
     }
 }

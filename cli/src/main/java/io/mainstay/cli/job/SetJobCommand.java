@@ -14,7 +14,7 @@ import java.util.Map;
 /// `mainstay job set`
 @Command(
         name = "set",
-        description = "Makes a job, or replaces the one of that name.",
+        description = "Creates a job, or replaces the one with the same name.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay job set nightly-report '30 3 * * *' lb://reports/nightly --zone Europe/Berlin",
@@ -22,32 +22,32 @@ import java.util.Map;
         })
 final class SetJobCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "JOB", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "JOB", description = "Name of the job.")
     private String name = "";
 
     @Parameters(
             index = "1",
             paramLabel = "WHEN",
             description =
-                    "Minute, hour, day, month and day of the week as cron has them, or one time.")
+                    "Cron expression (minute, hour, day, month, day of week), or a timestamp for a single run.")
     private String schedule = "";
 
     @Parameters(
             index = "2",
             paramLabel = "URL",
-            description = "What is called by POST, until it answers with 2xx.")
+            description = "URL to POST to; retried until it responds with 2xx.")
     private String target = "";
 
     @Option(
             names = "--zone",
             paramLabel = "ZONE",
-            description = "Whose clock is meant (default: ${DEFAULT-VALUE}).")
+            description = "Time zone of the schedule (default: ${DEFAULT-VALUE}).")
     private String zone = "UTC";
 
     @Option(
             names = "--send",
             paramLabel = "JSON",
-            description = "What is sent (default: ${DEFAULT-VALUE}).")
+            description = "Request body (default: ${DEFAULT-VALUE}).")
     private String payload = "{}";
 
     @Override

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay group`
 @Command(
         name = "group",
-        description = "Consumer groups of topics, and how far they have read.",
+        description = "Manages Kafka consumer groups: committed offsets and consumer lag.",
         subcommands = {ListConsumerGroupsCommand.class, ShowConsumerGroupCommand.class, ResetGroupOffsetsCommand.class},
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",

@@ -15,24 +15,24 @@ import java.util.Map;
 @Command(
         name = "create",
         description =
-                "Makes a topic, or gives one that is there more partitions and other settings.",
+                "Creates a topic, or adds partitions to an existing one and changes its configuration.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay topic create orders --partitions 6 --set retention.ms=86400000"})
 final class CreateTopicCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.")
     private String name = "";
 
     @Option(
             names = "--partitions",
             paramLabel = "N",
-            description = "How many, 1 and up (default: 1, or as many as there are).")
+            description = "Number of partitions, at least 1 (default: 1, or unchanged for an existing topic).")
     private int partitions;
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "A setting by Kafka's name; more than once for several.")
+            description = "A Kafka topic config, such as retention.ms; may be repeated.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Override
@@ -44,7 +44,7 @@ final class CreateTopicCommand extends AdminCommand {
         body.put("settings", settings);
         printResult(
                 client.put("/messaging/topics/" + AdminClient.encodeSegment(name), body),
-                "topic " + name + " is there");
+                "topic " + name + " created or updated");
         return ExitCode.OK;
     }
 }

@@ -16,10 +16,10 @@ import picocli.CommandLine.Parameters;
         footer = {"  mainstay topic delete orders --yes"})
 final class DeleteTopicCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.")
     private String name = "";
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 /// `mainstay topic list`
 @Command(
         name = "list",
-        description = "Lists the topics with what they hold.",
+        description = "Lists the topics with their partition count, record count and size.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay topic list --watch"})
 final class ListTopicsCommand extends AdminCommand {

@@ -17,7 +17,7 @@ import java.time.Instant;
 /// `mainstay topic peek`
 @Command(
         name = "peek",
-        description = "Looks at records of one partition. No consumer notices.",
+        description = "Shows records of one partition without affecting consumers or their offsets.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay topic peek orders",
@@ -26,7 +26,7 @@ import java.time.Instant;
         })
 final class PeekTopicCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.")
     private String name = "";
 
     @Option(
@@ -37,9 +37,9 @@ final class PeekTopicCommand extends AdminCommand {
 
     @Option(
             names = "--from",
-            paramLabel = "PLACE",
+            paramLabel = "START",
             description =
-                    "earliest, latest, an offset, or a time such as 2026-12-24T18:00:00Z (default: ${DEFAULT-VALUE}).")
+                    "earliest, latest, an offset, or a timestamp such as 2026-12-24T18:00:00Z (default: ${DEFAULT-VALUE}).")
     private String from = "latest";
 
     @Option(names = "--key", description = "Only records with this key.")
@@ -48,7 +48,7 @@ final class PeekTopicCommand extends AdminCommand {
     @Option(
             names = {"-n", "--count", "--limit"},
             paramLabel = "N",
-            description = "Records at most, 1 to 100 (default: ${DEFAULT-VALUE}).")
+            description = "Max number of records, 1 to 100 (default: ${DEFAULT-VALUE}).")
     private int count = 20;
 
     @Override

@@ -18,7 +18,7 @@ import java.util.Map;
 @Command(
         name = "reset",
         description =
-                "Lets a consumer group go on elsewhere in a topic. Its consumers are stopped meanwhile.",
+                "Resets the committed offsets of a consumer group for a topic. Stop the group's consumers first.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay group reset billing orders --to earliest --dry-run",
@@ -26,21 +26,21 @@ import java.util.Map;
         })
 final class ResetGroupOffsetsCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "GROUP", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "GROUP", description = "Name of the consumer group.")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "TOPIC", description = "What it reads.")
+    @Parameters(index = "1", paramLabel = "TOPIC", description = "Name of the topic.")
     private String topic = "";
 
     @Option(
             names = "--to",
             required = true,
-            paramLabel = "WHERE",
+            paramLabel = "OFFSET",
             description =
-                    "earliest, latest, an offset, or a time: the first record of then or later.")
+                    "earliest, latest, an offset, or a timestamp (the first record at or after it).")
     private String to = "";
 
-    @Option(names = "--dry-run", description = "Only shows what would happen.")
+    @Option(names = "--dry-run", description = "Shows the new offsets and changes nothing.")
     private boolean dryRun;
 
     @Override

@@ -16,12 +16,12 @@ import picocli.CommandLine.Parameters;
 /// `mainstay group show`
 @Command(
         name = "show",
-        description = "Shows how far a consumer group has read, and how many records wait for it.",
+        description = "Shows the committed offset, end offset and lag of a consumer group for each partition.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay group show billing --watch"})
 final class ShowConsumerGroupCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "GROUP", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "GROUP", description = "Name of the consumer group.")
     private String name = "";
 
     @Mixin private ListOptions listing = new ListOptions();

@@ -14,12 +14,12 @@ import picocli.CommandLine.Parameters;
 /// `mainstay topic show`
 @Command(
         name = "show",
-        description = "Shows the partitions of a topic; with -o json also its settings.",
+        description = "Shows the partitions of a topic with their start and end offsets. With -o json, also its configuration.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay topic show orders"})
 final class ShowTopicCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.")
     private String name = "";
 
     @Override

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay topic`
 @Command(
         name = "topic",
-        description = "Topics, which Kafka's clients write and read.",
+        description = "Manages Kafka topics.",
         subcommands = {
             ListTopicsCommand.class,
             ShowTopicCommand.class,

@@ -30,7 +30,7 @@ final class ArgumentValueParser {
             if (parsed instanceof String quoted) {
                 return quoted;
             }
-            throw new CliException(ExitCode.USAGE, text + " is no text in double quotes");
+            throw new CliException(ExitCode.USAGE, text + " is not a valid quoted string");
         }
         return text;
     }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay binding`
 @Command(
         name = "binding",
-        description = "Bindings between exchanges and queues.",
+        description = "Manages bindings between exchanges and queues.",
         subcommands = {
             ListBindingsCommand.class,
             CreateBindingCommand.class,

@@ -16,13 +16,13 @@ abstract class ClearLimitCommand extends AdminCommand {
     protected int run(AdminClient client) {
         LimitTarget target = target();
         Object response = client.delete(target.path());
-        printResult(response, target.name() + " has no limit " + target.limit() + " any more");
+        printResult(response, target.name() + ": limit " + target.limit() + " cleared");
         return ExitCode.OK;
     }
 
     @Command(
             name = "clear",
-            description = "Takes a limit of a user away. Right of an ADMIN.",
+            description = "Removes a user limit. Requires the ADMIN role.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay user limit clear orders-service max-channels --user root"})
     static final class OfUser extends ClearLimitCommand {
@@ -36,7 +36,7 @@ abstract class ClearLimitCommand extends AdminCommand {
 
     @Command(
             name = "clear",
-            description = "Takes a limit of a virtual host away. Right of an ADMIN.",
+            description = "Removes a virtual host limit. Requires the ADMIN role.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay vhost limit clear shop max-queues --user root"})
     static final class OfVhost extends ClearLimitCommand {

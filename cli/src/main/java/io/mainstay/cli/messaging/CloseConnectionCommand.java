@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "close",
         description =
-                "Closes a connection, or one channel of it. What is not acknowledged goes back to its queues; many clients connect again.",
+                "Closes a connection, or one of its channels. Unacked messages are requeued. Many clients reconnect automatically.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay connection close node-1.ab12cd34ef56 --yes",
@@ -21,22 +21,22 @@ import picocli.CommandLine.Parameters;
         })
 final class CloseConnectionCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "ID", description = "Its id, as connection list shows.")
+    @Parameters(index = "0", paramLabel = "ID", description = "Connection id, from 'mainstay connection list'.")
     private String id = "";
 
     @Option(
             names = "--channel",
             paramLabel = "N",
-            description = "Only the channel of this number (default: the connection).")
+            description = "Closes only this channel (default: the whole connection).")
     private int channel;
 
     @Option(
             names = "--reason",
             paramLabel = "TEXT",
-            description = "What the client is told (default: that an operator did it).")
+            description = "Close reason sent to the client (default: closed by an operator).")
     private String reason = "closed by an operator";
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay connection`
 @Command(
         name = "connection",
-        description = "Connections of clients to a node, and their channels.",
+        description = "Manages client connections and their channels.",
         subcommands = {
             ListConnectionsCommand.class,
             ShowConnectionCommand.class,

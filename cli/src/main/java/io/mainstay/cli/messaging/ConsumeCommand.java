@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 /// `mainstay consume`
 @Command(
         name = "consume",
-        description = "Takes messages out of a queue and prints them. They are gone then.",
+        description = "Consumes messages from a queue and prints them. They are removed from the queue.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay consume orders --count 10"})
 final class ConsumeCommand extends MessagingAdminCommand {
@@ -21,7 +21,7 @@ final class ConsumeCommand extends MessagingAdminCommand {
     @Option(
             names = {"-n", "--count", "--limit"},
             paramLabel = "N",
-            description = "Messages at most, 1 to 1000 (default: 1).")
+            description = "Max number of messages, 1 to 1000 (default: 1).")
     private int count = 1;
 
     @Override

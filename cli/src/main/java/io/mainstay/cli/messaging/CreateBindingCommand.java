@@ -13,18 +13,18 @@ import java.util.Map;
 /// `mainstay binding create`
 @Command(
         name = "create",
-        description = "Binds a queue, or with --to-exchange an exchange, to an exchange.",
+        description = "Binds a queue to an exchange. With --to-exchange, binds an exchange.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay binding create events orders --key order.#"})
 final class CreateBindingCommand extends MessagingAdminCommand {
 
-    @Parameters(index = "0", paramLabel = "EXCHANGE", description = "Where messages come from.")
+    @Parameters(index = "0", paramLabel = "EXCHANGE", description = "The source exchange.")
     private String source = "";
 
     @Parameters(
             index = "1",
             paramLabel = "DESTINATION",
-            description = "The queue or exchange that they go to.")
+            description = "The destination queue or exchange.")
     private String destination = "";
 
     @Option(names = "--key", paramLabel = "KEY", description = "Routing key (default: empty).")
@@ -49,7 +49,7 @@ final class CreateBindingCommand extends MessagingAdminCommand {
         body.put("arguments", parseValues(arguments));
         printResult(
                 client.post(path("bindings"), body),
-                "%s gets what %s routes with the key '%s'".formatted(destination, source, key));
+                "bound %s to exchange %s with routing key '%s'".formatted(destination, source, key));
         return ExitCode.OK;
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 @Command(
         name = "create",
         description =
-                "Declares an exchange. One that is there stays; with other properties it is a conflict.",
+                "Declares an exchange. Does nothing if it exists with the same properties; other properties are a conflict.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay exchange create events --type topic"})
 final class CreateExchangeCommand extends MessagingAdminCommand {
@@ -29,13 +29,13 @@ final class CreateExchangeCommand extends MessagingAdminCommand {
                     "direct, fanout, topic, headers, x-consistent-hash or x-delayed-message (default: direct).")
     private String type = "direct";
 
-    @Option(names = "--transient", description = "It goes with the node.")
+    @Option(names = "--transient", description = "Not durable: does not survive a node restart.")
     private boolean transientExchange;
 
-    @Option(names = "--auto-delete", description = "It goes with its last binding.")
+    @Option(names = "--auto-delete", description = "Deletes the exchange when its last binding is removed.")
     private boolean autoDelete;
 
-    @Option(names = "--internal", description = "Only other exchanges lead to it.")
+    @Option(names = "--internal", description = "Accepts messages only from other exchanges.")
     private boolean internal;
 
     @Option(
@@ -52,7 +52,7 @@ final class CreateExchangeCommand extends MessagingAdminCommand {
         body.put("autoDelete", autoDelete);
         body.put("internal", internal);
         body.put("arguments", parseValues(arguments));
-        printResult(client.put(path("exchanges", exchange), body), "exchange " + exchange + " is there");
+        printResult(client.put(path("exchanges", exchange), body), "exchange " + exchange + " declared");
         return ExitCode.OK;
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 @Command(
         name = "create",
         description =
-                "Sets what a user may do in a virtual host. Patterns are regular expressions for names; one that is not given allows nothing.",
+                "Sets the permissions of a user in a virtual host. Patterns are regular expressions for resource names; an omitted pattern allows nothing.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay permission create app --configure ^app --write .* --read .*"})
 final class CreatePermissionCommand extends MessagingAdminCommand {
@@ -25,13 +25,13 @@ final class CreatePermissionCommand extends MessagingAdminCommand {
     @Option(
             names = "--configure",
             paramLabel = "PATTERN",
-            description = "What may be declared and deleted.")
+            description = "Resources that the user may declare and delete.")
     private String configure = "";
 
-    @Option(names = "--write", paramLabel = "PATTERN", description = "What may be published to.")
+    @Option(names = "--write", paramLabel = "PATTERN", description = "Resources that the user may publish to.")
     private String write = "";
 
-    @Option(names = "--read", paramLabel = "PATTERN", description = "What may be consumed.")
+    @Option(names = "--read", paramLabel = "PATTERN", description = "Resources that the user may consume from.")
     private String read = "";
 
     @Override
@@ -42,7 +42,7 @@ final class CreatePermissionCommand extends MessagingAdminCommand {
         body.put("read", read);
         printResult(
                 client.put(path("permissions", user), body),
-                "the permission of " + user + " is there");
+                "permissions of user " + user + " set");
         return ExitCode.OK;
     }
 }

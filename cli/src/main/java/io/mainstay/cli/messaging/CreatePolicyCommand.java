@@ -13,7 +13,7 @@ import java.util.Map;
 /// `mainstay policy create`
 @Command(
         name = "create",
-        description = "Makes or changes a policy.",
+        description = "Creates or updates a policy.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay policy create limits ^orders --definition max-length=1000 --apply-to queues"
@@ -26,7 +26,7 @@ final class CreatePolicyCommand extends MessagingAdminCommand {
     @Parameters(
             index = "1",
             paramLabel = "PATTERN",
-            description = "Regular expression for names of queues and exchanges.")
+            description = "Regular expression for queue and exchange names.")
     private String pattern = "";
 
     @Option(
@@ -46,10 +46,10 @@ final class CreatePolicyCommand extends MessagingAdminCommand {
     @Option(
             names = "--priority",
             paramLabel = "N",
-            description = "Of several that match the highest counts (default: 0).")
+            description = "If several policies match, the highest priority wins (default: 0).")
     private int priority;
 
-    @Option(names = "--operator", description = "An operator policy: its limits are upper bounds.")
+    @Option(names = "--operator", description = "Creates an operator policy, whose limits are upper bounds.")
     private boolean operator;
 
     @Override
@@ -60,7 +60,7 @@ final class CreatePolicyCommand extends MessagingAdminCommand {
         body.put("applyTo", applyTo);
         body.put("priority", priority);
         body.put("operator", operator);
-        printResult(client.put(path("policies", policy), body), "policy " + policy + " is there");
+        printResult(client.put(path("policies", policy), body), "policy " + policy + " set");
         return ExitCode.OK;
     }
 }

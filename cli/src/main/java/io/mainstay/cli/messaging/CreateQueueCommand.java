@@ -16,7 +16,7 @@ import java.util.Map;
 @Command(
         name = "create",
         description =
-                "Declares a queue. One that is there stays; with other properties it is a conflict.",
+                "Declares a queue. Does nothing if it exists with the same properties; other properties are a conflict.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay queue create orders",
@@ -33,10 +33,10 @@ final class CreateQueueCommand extends MessagingAdminCommand {
             description = "classic, quorum or stream (default: classic).")
     private @Nullable String type;
 
-    @Option(names = "--transient", description = "It goes with the node.")
+    @Option(names = "--transient", description = "Not durable: does not survive a node restart.")
     private boolean transientQueue;
 
-    @Option(names = "--auto-delete", description = "It goes with its last consumer.")
+    @Option(names = "--auto-delete", description = "Deletes the queue when its last consumer unsubscribes.")
     private boolean autoDelete;
 
     @Option(
@@ -55,7 +55,7 @@ final class CreateQueueCommand extends MessagingAdminCommand {
         body.put("durable", !transientQueue);
         body.put("autoDelete", autoDelete);
         body.put("arguments", all);
-        printResult(client.put(path("queues", queue), body), "queue " + queue + " is there");
+        printResult(client.put(path("queues", queue), body), "queue " + queue + " declared");
         return ExitCode.OK;
     }
 }

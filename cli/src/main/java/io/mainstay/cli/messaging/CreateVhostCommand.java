@@ -16,7 +16,7 @@ import java.util.Map;
 @Command(
         name = "create",
         description =
-                "Makes a virtual host, or changes its description and the type of its new queues.",
+                "Creates a virtual host, or updates its description and default queue type.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay vhost create orders --description shop"})
 final class CreateVhostCommand extends MessagingAdminCommand {
@@ -24,13 +24,13 @@ final class CreateVhostCommand extends MessagingAdminCommand {
     @Parameters(index = "0", paramLabel = "VHOST", description = "Name of the virtual host.")
     private String name = "";
 
-    @Option(names = "--description", paramLabel = "TEXT", description = "For people.")
+    @Option(names = "--description", paramLabel = "TEXT", description = "Free-form description.")
     private String description = "";
 
     @Option(
             names = "--default-queue-type",
             paramLabel = "TYPE",
-            description = "Of queues whose clients name none: classic, quorum or stream.")
+            description = "Type of queues that are declared without one: classic, quorum or stream.")
     private @Nullable String queueType;
 
     @Override
@@ -40,7 +40,7 @@ final class CreateVhostCommand extends MessagingAdminCommand {
             body.put("defaultQueueType", queueType);
         }
         Object response = client.put("/messaging/vhosts/" + AdminClient.encodeSegment(name), body);
-        printResult(response, "virtual host " + name + " is there");
+        printResult(response, "virtual host " + name + " created or updated");
         return ExitCode.OK;
     }
 }

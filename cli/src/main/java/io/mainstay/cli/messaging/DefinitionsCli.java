@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay definitions`
 @Command(
         name = "definitions",
-        description = "Users and topology as one file, in RabbitMQ's form.",
+        description = "Exports and imports users and topology in RabbitMQ's definitions format.",
         subcommands = {ExportDefinitionsCommand.class, ImportDefinitionsCommand.class},
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",

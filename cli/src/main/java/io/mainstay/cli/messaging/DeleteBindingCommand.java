@@ -13,18 +13,18 @@ import java.util.Map;
 /// `mainstay binding delete`
 @Command(
         name = "delete",
-        description = "Removes a binding; one that is not there is no error.",
+        description = "Removes a binding. Succeeds if it does not exist.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay binding delete events orders --key order.#"})
 final class DeleteBindingCommand extends MessagingAdminCommand {
 
-    @Parameters(index = "0", paramLabel = "EXCHANGE", description = "Where messages come from.")
+    @Parameters(index = "0", paramLabel = "EXCHANGE", description = "The source exchange.")
     private String source = "";
 
     @Parameters(
             index = "1",
             paramLabel = "DESTINATION",
-            description = "The queue or exchange that they go to.")
+            description = "The destination queue or exchange.")
     private String destination = "";
 
     @Option(names = "--key", paramLabel = "KEY", description = "Routing key (default: empty).")
@@ -49,7 +49,7 @@ final class DeleteBindingCommand extends MessagingAdminCommand {
         body.put("arguments", parseValues(arguments));
         printResult(
                 client.post(path("bindings/remove"), body),
-                "%s gets nothing more from %s with the key '%s'"
+                "unbound %s from exchange %s with routing key '%s'"
                         .formatted(destination, source, key));
         return ExitCode.OK;
     }

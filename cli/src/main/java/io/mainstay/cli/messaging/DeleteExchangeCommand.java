@@ -18,10 +18,10 @@ final class DeleteExchangeCommand extends MessagingAdminCommand {
     @Parameters(index = "0", paramLabel = "EXCHANGE", description = "Name of the exchange.")
     private String exchange = "";
 
-    @Option(names = "--if-unused", description = "Only if nothing is bound to it.")
+    @Option(names = "--if-unused", description = "Only if it has no bindings.")
     private boolean ifUnused;
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 /// `mainstay permission delete`
 @Command(
         name = "delete",
-        description = "Takes the permissions of a user in a virtual host.",
+        description = "Revokes the permissions of a user in a virtual host.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay permission delete app --yes"})
 final class DeletePermissionCommand extends MessagingAdminCommand {
@@ -18,13 +18,13 @@ final class DeletePermissionCommand extends MessagingAdminCommand {
     @Parameters(index = "0", paramLabel = "USER", description = "Name of the user.")
     private String user = "";
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
     protected int run(AdminClient client) {
-        confirm(yes, "This deletes the permission of " + user + ".");
-        printResult(client.delete(path("permissions", user)), "deleted the permission of " + user);
+        confirm(yes, "This deletes the permissions of user " + user + ".");
+        printResult(client.delete(path("permissions", user)), "deleted the permissions of user " + user);
         return ExitCode.OK;
     }
 }

@@ -18,10 +18,10 @@ final class DeletePolicyCommand extends MessagingAdminCommand {
     @Parameters(index = "0", paramLabel = "POLICY", description = "Name of the policy.")
     private String policy = "";
 
-    @Option(names = "--operator", description = "It is an operator policy.")
+    @Option(names = "--operator", description = "Deletes the operator policy with this name.")
     private boolean operator;
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override

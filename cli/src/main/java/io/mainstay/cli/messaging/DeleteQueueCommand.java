@@ -18,13 +18,13 @@ final class DeleteQueueCommand extends MessagingAdminCommand {
     @Parameters(index = "0", paramLabel = "QUEUE", description = "Name of the queue.")
     private String queue = "";
 
-    @Option(names = "--if-empty", description = "Only if nothing is in it.")
+    @Option(names = "--if-empty", description = "Only if it has no messages.")
     private boolean ifEmpty;
 
-    @Option(names = "--if-unused", description = "Only if nobody consumes.")
+    @Option(names = "--if-unused", description = "Only if it has no consumers.")
     private boolean ifUnused;
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override

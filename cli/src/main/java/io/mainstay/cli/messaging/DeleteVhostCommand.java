@@ -18,7 +18,7 @@ final class DeleteVhostCommand extends MessagingAdminCommand {
     @Parameters(index = "0", paramLabel = "VHOST", description = "Name of the virtual host.")
     private String name = "";
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override

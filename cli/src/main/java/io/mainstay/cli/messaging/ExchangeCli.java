@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay exchange`
 @Command(
         name = "exchange",
-        description = "Exchanges, which route messages to queues.",
+        description = "Manages exchanges, which route messages to queues.",
         subcommands = {
             ListExchangesCommand.class,
             ShowExchangeCommand.class,

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "export",
         description =
-                "Prints users and topology as JSON that RabbitMQ reads, too. Hashes of passwords are in it: keep it to yourself.",
+                "Prints users and topology as RabbitMQ-compatible JSON. The output contains password hashes: keep it secret.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay definitions export --user root > definitions.json"})
 final class ExportDefinitionsCommand extends AdminCommand {

@@ -18,8 +18,8 @@ import java.nio.file.Path;
 @Command(
         name = "import",
         description = {
-            "Takes in what RabbitMQ (3.8 to 4.x) or this node exported. What is there under its name stays as it is.",
-            "What has no counterpart here, and what was refused, is named; the exit code is then 6 for the latter."
+            "Imports definitions exported by RabbitMQ (3.8 to 4.x) or Mainstay. Existing objects with the same name are not changed.",
+            "Lists skipped (unsupported) and rejected definitions. Exit code 6 if any was rejected."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -28,7 +28,7 @@ import java.nio.file.Path;
         })
 final class ImportDefinitionsCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "FILE", description = "The file; - for standard input.")
+    @Parameters(paramLabel = "FILE", description = "The definitions file; - for standard input.")
     private Path file = Path.of("");
 
     @Override
@@ -37,21 +37,21 @@ final class ImportDefinitionsCommand extends AdminCommand {
                 client.post(
                         "/messaging/definitions",
                         JsonFileReader.read(
-                                file, System.in, "give it what RabbitMQ or this node exported"));
+                                file, System.in, "expected a definitions export from RabbitMQ or Mainstay"));
         show(
                 response,
                 () -> {
                     TextTable table = new TextTable("definitions", "");
-                    table.row("taken in", importedCount(response));
-                    CliJson.list(response, "leftOut").forEach(text -> table.row("left out", text));
-                    CliJson.list(response, "refused").forEach(text -> table.row("refused", text));
+                    table.row("imported", importedCount(response));
+                    CliJson.list(response, "leftOut").forEach(text -> table.row("skipped", text));
+                    CliJson.list(response, "refused").forEach(text -> table.row("rejected", text));
                     return table;
                 });
         if (!isQuiet() && !CliJson.list(response, "closed").isEmpty()) {
             err().println(
-                            "mainstay: There are users from now on, who alone may use "
+                            "mainstay: Users now exist, so authentication is required on "
                                     + TextTable.text(CliJson.member(response, "closed")).replace(",", ", ")
-                                    + ": everybody else is refused there until they send credentials. Yours are guest and guest, unless the file has others for guest.");
+                                    + ": clients without credentials are rejected. Your credentials are guest/guest, unless the file sets another password for guest.");
         }
         return CliJson.list(response, "refused").isEmpty() ? ExitCode.OK : ExitCode.CONFLICT;
     }

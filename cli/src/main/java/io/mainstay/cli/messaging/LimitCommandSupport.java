@@ -15,7 +15,7 @@ final class LimitCommandSupport {
 
     /// @param ownerField what is limited, as the items name it
     static TextTable table(@Nullable Object response, String ownerField, String title) {
-        TextTable table = new TextTable(title, "limit", "most");
+        TextTable table = new TextTable(title, "limit", "max");
         for (Object item : CliJson.list(response, "items")) {
             table.row(CliJson.member(item, ownerField), CliJson.member(item, "limit"), CliJson.member(item, "most"));
         }

@@ -27,7 +27,7 @@ abstract class LimitTarget {
         @Parameters(
                 index = "1",
                 paramLabel = "LIMIT",
-                description = "Which one: max-connections or max-channels.")
+                description = "max-connections or max-channels.")
         private String limit = "";
 
         @Override
@@ -55,7 +55,7 @@ abstract class LimitTarget {
         @Parameters(
                 index = "1",
                 paramLabel = "LIMIT",
-                description = "Which one: max-connections or max-queues.")
+                description = "max-connections or max-queues.")
         private String limit = "";
 
         @Override

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "list",
         description =
-                "Lists the bindings of a virtual host; those to the default exchange are implied.",
+                "Lists the bindings of a virtual host, except the implicit ones of the default exchange.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay binding list"})
 final class ListBindingsCommand extends MessagingAdminCommand {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 /// `mainstay connection list`
 @Command(
         name = "list",
-        description = "Lists the connections of clients, to whichever node.",
+        description = "Lists client connections on all nodes.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay connection list", "  mainstay connection list --find payment"})
 final class ListConnectionsCommand extends AdminCommand {
@@ -26,7 +26,7 @@ final class ListConnectionsCommand extends AdminCommand {
     @Option(
             names = "--find",
             paramLabel = "TEXT",
-            description = "Those with this text in address, user or name of the client.")
+            description = "Only connections whose address, user or client name contains this text.")
     private String find = "";
 
     @Override

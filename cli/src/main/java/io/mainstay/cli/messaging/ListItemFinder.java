@@ -21,6 +21,6 @@ final class ListItemFinder {
                 return item;
             }
         }
-        throw new CliException(ExitCode.NOT_FOUND, "there is no " + TextTable.text(description));
+        throw new CliException(ExitCode.NOT_FOUND, TextTable.text(description) + " not found");
     }
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 /// `mainstay permission list`
 @Command(
         name = "list",
-        description = "Lists the permissions of all users. Right of an ADMIN.",
+        description = "Lists the permissions of all users. Requires the ADMIN role.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay permission list --user root"})
 final class ListPermissionsCommand extends MessagingAdminCommand {

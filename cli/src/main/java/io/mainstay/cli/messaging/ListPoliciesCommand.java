@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 /// `mainstay policy list`
 @Command(
         name = "list",
-        description = "Lists the policies of a virtual host, those of operators too.",
+        description = "Lists the policies of a virtual host, including operator policies.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay policy list"})
 final class ListPoliciesCommand extends MessagingAdminCommand {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 /// `mainstay queue list`
 @Command(
         name = "list",
-        description = "Lists the queues of a virtual host with their figures.",
+        description = "Lists the queues of a virtual host with their ready and unacked messages, size and consumers.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay queue list",
@@ -29,14 +29,14 @@ final class ListQueuesCommand extends MessagingAdminCommand {
     @Option(
             names = "--find",
             paramLabel = "TEXT",
-            description = "Those with this text in their name.")
+            description = "Only queues whose name contains this text.")
     private String find = "";
 
     @Option(
             names = "--sort",
             paramLabel = "FIELD",
             description =
-                    "name, type, ready, unacked, bytes, consumers, publishRate, deliverRate or ackRate (default: name).")
+                    "Sort field: name, type, ready, unacked, bytes, consumers, publishRate, deliverRate or ackRate (default: name).")
     private String sort = "";
 
     @Override

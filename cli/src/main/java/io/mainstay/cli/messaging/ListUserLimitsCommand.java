@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 /// `mainstay user limit list`
 @Command(
         name = "list",
-        description = "Lists the limits of all users. Right of an ADMIN.",
+        description = "Lists the limits of all users. Requires the ADMIN role.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay user limit list --user root"})
 final class ListUserLimitsCommand extends AdminCommand {

@@ -19,8 +19,8 @@ import java.util.Map;
 @Command(
         name = "move",
         description =
-                "Moves messages to another queue of the virtual host, in their order and as they are: dead letters back, for example. What comes in"
-                        + " meanwhile stays. A message is taken out once the target has it durably; one that the target refuses ends the move.",
+                "Moves messages to another queue in the virtual host, unchanged and in order, for example to replay dead letters. Messages that arrive"
+                        + " during the move are not moved. A message is removed only once it is durable in the target. The move stops if the target rejects one.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay queue move orders.dead orders",
@@ -31,22 +31,22 @@ final class MoveMessagesCommand extends MessagingAdminCommand {
     /// What the node moves in one call at most.
     private static final long MAX_BATCH_SIZE = 10_000;
 
-    @Parameters(index = "0", paramLabel = "QUEUE", description = "Where messages are.")
+    @Parameters(index = "0", paramLabel = "QUEUE", description = "The source queue.")
     private String queue = "";
 
-    @Parameters(index = "1", paramLabel = "TARGET", description = "The queue that they go to.")
+    @Parameters(index = "1", paramLabel = "TARGET", description = "The target queue.")
     private String target = "";
 
     @Option(
             names = "--limit",
             paramLabel = "N",
-            description = "Messages at most (default: all that are ready at the beginning).")
+            description = "Max number of messages (default: all that are ready at the start).")
     private long limit = Long.MAX_VALUE;
 
     @Override
     protected int run(AdminClient client) {
         if (limit < 1) {
-            throw new CliException(ExitCode.USAGE, "--limit is " + limit + ", allowed: 1 and up");
+            throw new CliException(ExitCode.USAGE, "--limit is " + limit + ", allowed: 1 or more");
         }
         long remaining = limit;
         long moved = 0;
@@ -67,14 +67,14 @@ final class MoveMessagesCommand extends MessagingAdminCommand {
         result.put("stopped", stopReason);
         printResult(
                 result,
-                "moved %d messages of %s to %s%s"
+                "moved %d messages from %s to %s%s"
                         .formatted(
                                 moved,
                                 TextTable.text(queue),
                                 TextTable.text(target),
                                 stopReason.isEmpty()
                                         ? ""
-                                        : ", then it ended: " + TextTable.text(stopReason)));
+                                        : ", then stopped: " + TextTable.text(stopReason)));
         return stopReason.isEmpty() ? ExitCode.OK : ExitCode.CONFLICT;
     }
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "peek",
         description =
-                "Shows the next messages of a queue. They stay there as they are: nothing is marked or held back.",
+                "Shows the next messages of a queue without consuming them. They are not marked as redelivered or withheld from consumers.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay peek orders", "  mainstay peek orders --count 10 -o json"})
 final class PeekQueueCommand extends MessagingAdminCommand {
@@ -22,7 +22,7 @@ final class PeekQueueCommand extends MessagingAdminCommand {
     @Option(
             names = {"-n", "--count", "--limit"},
             paramLabel = "N",
-            description = "Messages at most, 1 to 100 (default: 1).")
+            description = "Max number of messages, 1 to 100 (default: 1).")
     private int count = 1;
 
     @Override

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay permission`
 @Command(
         name = "permission",
-        description = "What users may do in virtual hosts.",
+        description = "Manages the permissions of users in virtual hosts.",
         subcommands = {
             ListPermissionsCommand.class,
             ShowPermissionCommand.class,

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay policy`
 @Command(
         name = "policy",
-        description = "Policies for queues and exchanges.",
+        description = "Manages policies for queues and exchanges.",
         subcommands = {
             ListPoliciesCommand.class,
             ShowPolicyCommand.class,

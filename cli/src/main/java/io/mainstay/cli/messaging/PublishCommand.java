@@ -19,14 +19,14 @@ import java.util.Map;
 @Command(
         name = "publish",
         description =
-                "Publishes messages and says to how many queues they went. They are durable in all of them then. Without PAYLOAD and --file the body is what"
-                        + " comes in by standard input.",
+                "Publishes messages and reports how many queues they were routed to. On return they are durable in all of them. Without PAYLOAD or --file, the body is"
+                        + " read from standard input.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay publish orders hello",
             "  mainstay publish order.new --exchange events --header n=1 hello",
             "  mainstay publish orders --file order.json --file other.json",
-            "  generate | mainstay publish orders --lines          a message for each line",
+            "  generate | mainstay publish orders --lines          one message per line",
             "  mainstay peek dead -n 100 -o json | mainstay publish orders --messages"
         })
 final class PublishCommand extends MessagingAdminCommand {
@@ -34,29 +34,29 @@ final class PublishCommand extends MessagingAdminCommand {
     @Parameters(
             index = "0",
             paramLabel = "KEY",
-            description = "Routing key; at the default exchange the name of a queue.")
+            description = "Routing key; for the default exchange, the queue name.")
     private String key = "";
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "PAYLOAD",
-            description = "The body, as text.")
+            description = "Message body, as text.")
     private @Nullable String payload;
 
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "A file that is a body; - is standard input. May be repeated.")
+            description = "Reads a message body from this file; - is standard input. May be repeated.")
     private List<String> files = List.of();
 
-    @Option(names = "--lines", description = "Each line of the input is a message.")
+    @Option(names = "--lines", description = "Publishes each input line as a message.")
     private boolean lines;
 
     @Option(
             names = "--messages",
             description =
-                    "The input has messages as 'peek', 'consume' and 'tail' print them with -o json. Headers and properties come from there, the key from here.")
+                    "Reads messages in the -o json format of 'peek', 'consume' and 'tail'. Keeps their headers and properties, but uses KEY as the routing key.")
     private boolean messages;
 
     @Option(
@@ -71,19 +71,19 @@ final class PublishCommand extends MessagingAdminCommand {
             description = "One header; may be repeated.")
     private Map<String, String> headers = new LinkedHashMap<>();
 
-    @Option(names = "--content-type", paramLabel = "TYPE", description = "As text/plain.")
+    @Option(names = "--content-type", paramLabel = "TYPE", description = "Content type, such as text/plain.")
     private @Nullable String contentType;
 
-    @Option(names = "--priority", paramLabel = "N", description = "0 to 255 (default: 0).")
+    @Option(names = "--priority", paramLabel = "N", description = "Message priority, 0 to 255 (default: 0).")
     private @Nullable Integer priority;
 
     @Option(
             names = "--ttl",
             paramLabel = "MS",
-            description = "Goes after so many milliseconds (default: never).")
+            description = "Message TTL in milliseconds (default: no expiry).")
     private @Nullable Integer ttlMs;
 
-    @Option(names = "--transient", description = "It may be lost with the node.")
+    @Option(names = "--transient", description = "Not persistent: may be lost if the node stops.")
     private boolean transientMessage;
 
     @Override
@@ -100,12 +100,12 @@ final class PublishCommand extends MessagingAdminCommand {
 
     private void validateOptions() {
         if (lines && messages) {
-            throw new CliException(ExitCode.USAGE, "--lines or --messages, one of them");
+            throw new CliException(ExitCode.USAGE, "--lines and --messages are mutually exclusive");
         }
         if (payload != null && (!files.isEmpty() || lines || messages)) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "PAYLOAD is the whole body: it goes without --file and --lines");
+                    "PAYLOAD cannot be combined with --file, --lines or --messages");
         }
     }
 
@@ -113,7 +113,7 @@ final class PublishCommand extends MessagingAdminCommand {
         Object response = client.post(path("publish"), message(Map.of("payload", text)));
         String queues = String.valueOf(CliJson.member(response, "queues"));
         if (queues.equals("0")) {
-            printResult(response, "no queue took it: nothing leads there with the key '" + key + "'");
+            printResult(response, "message unroutable: no binding matches routing key '" + key + "'");
             return ExitCode.NOT_FOUND;
         }
         printResult(response, "published to " + queues + (queues.equals("1") ? " queue" : " queues"));
@@ -152,9 +152,9 @@ final class PublishCommand extends MessagingAdminCommand {
         append(
                 summary,
                 total.unrouted(),
-                "went to no queue: nothing leads there with the key '" + key + "'");
-        append(summary, total.rejected(), "refused by a full queue");
-        append(summary, total.unknown(), "may be kept or not: the node could not say");
+                "unroutable: no binding matches routing key '" + key + "'");
+        append(summary, total.rejected(), "rejected by a full queue");
+        append(summary, total.unknown(), "with unknown outcome: possibly stored");
         printResult(total.toJson(), summary.toString());
         return total.unknown() > 0 || total.rejected() > 0
                 ? ExitCode.FAILED

@@ -57,7 +57,7 @@ record PublishInputReader(List<String> files, boolean linePerMessage, boolean js
                     each.accept(encodeBody(file, in.readNBytes(MAX_BYTES + 1)));
                 }
             } catch (NoSuchFileException missing) {
-                throw new CliException(ExitCode.USAGE, "there is no file " + file, missing);
+                throw new CliException(ExitCode.USAGE, "file not found: " + file, missing);
             } catch (IOException | InvalidPathException unreadable) {
                 throw new CliException(
                         ExitCode.USAGE, "cannot read " + file + ": " + unreadable, unreadable);
@@ -81,7 +81,7 @@ record PublishInputReader(List<String> files, boolean linePerMessage, boolean js
                 Object json =
                         CliJson.parse(
                                 line,
-                                "a line of the input is no JSON: give what 'peek -o json' prints");
+                                "an input line is not JSON: expected the output of 'peek -o json'");
                 List<?> items =
                         CliJson.member(json, "items") == null
                                 ? List.of(json == null ? Map.of() : json)
@@ -94,10 +94,10 @@ record PublishInputReader(List<String> files, boolean linePerMessage, boolean js
     private static Map<String, Object> toRepublish(Object message) {
         if (Boolean.TRUE.equals(CliJson.member(message, "truncated"))) {
             throw new CliException(
-                    ExitCode.USAGE, "a message of the input has only the beginning of its body");
+                    ExitCode.USAGE, "an input message has a truncated body");
         }
         if (!(message instanceof Map<?, ?> fields) || !fields.containsKey("payload")) {
-            throw new CliException(ExitCode.USAGE, "a message of the input has no payload");
+            throw new CliException(ExitCode.USAGE, "an input message has no payload");
         }
         Map<String, Object> kept = new LinkedHashMap<>();
         fields.forEach(
@@ -113,7 +113,7 @@ record PublishInputReader(List<String> files, boolean linePerMessage, boolean js
         if (bytes.length > MAX_BYTES) {
             throw new CliException(
                     ExitCode.USAGE,
-                    file + " has more than " + MAX_BYTES + " bytes: larger messages go by AMQP");
+                    file + " is larger than " + MAX_BYTES + " bytes: publish larger messages over AMQP");
         }
         try {
             String text =

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 /// `mainstay queue purge`
 @Command(
         name = "purge",
-        description = "Drops what is ready in a queue; what consumers have in hand stays.",
+        description = "Purges the ready messages of a queue. Unacked messages are not affected.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay queue purge orders --yes"})
 final class PurgeQueueCommand extends MessagingAdminCommand {
@@ -19,14 +19,14 @@ final class PurgeQueueCommand extends MessagingAdminCommand {
     @Parameters(index = "0", paramLabel = "QUEUE", description = "Name of the queue.")
     private String queue = "";
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
     protected int run(AdminClient client) {
-        confirm(yes, "This drops the messages of " + queue + ".");
+        confirm(yes, "This purges the ready messages of queue " + queue + ".");
         Object response = client.post(path("queues", queue, "purge"), null);
-        printResult(response, "dropped " + CliJson.member(response, "messages") + " messages of " + queue);
+        printResult(response, "purged " + CliJson.member(response, "messages") + " messages from " + queue);
         return ExitCode.OK;
     }
 }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay queue`
 @Command(
         name = "queue",
-        description = "Queues of messages.",
+        description = "Manages queues.",
         subcommands = {
             ListQueuesCommand.class,
             ShowQueueCommand.class,

@@ -13,7 +13,7 @@ import java.util.Map;
 /// `mainstay user limit set` and `mainstay vhost limit set`
 abstract class SetLimitCommand extends AdminCommand {
 
-    @Parameters(index = "2", paramLabel = "MOST", description = "How many there may be, 0 and up.")
+    @Parameters(index = "2", paramLabel = "MAX", description = "The maximum, 0 or more.")
     private int max;
 
     abstract LimitTarget target();
@@ -22,13 +22,13 @@ abstract class SetLimitCommand extends AdminCommand {
     protected int run(AdminClient client) {
         LimitTarget target = target();
         Object response = client.put(target.path(), Map.<String, Object>of("most", max));
-        printResult(response, target.limit() + " of " + target.name() + " is " + max);
+        printResult(response, target.limit() + " of " + target.name() + " set to " + max);
         return ExitCode.OK;
     }
 
     @Command(
             name = "set",
-            description = "Limits a user. What is there beyond the limit stays. Right of an ADMIN.",
+            description = "Sets a user limit. Existing connections and channels above it stay open. Requires the ADMIN role.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay user limit set orders-service max-channels 100 --user root"})
     static final class OfUser extends SetLimitCommand {
@@ -43,7 +43,7 @@ abstract class SetLimitCommand extends AdminCommand {
     @Command(
             name = "set",
             description =
-                    "Limits a virtual host. What is there beyond the limit stays. Right of an ADMIN.",
+                    "Sets a virtual host limit. Existing connections and queues above it are kept. Requires the ADMIN role.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay vhost limit set shop max-queues 100 --user root"})
     static final class OfVhost extends SetLimitCommand {

@@ -11,12 +11,12 @@ import picocli.CommandLine.Parameters;
 /// `mainstay connection show`
 @Command(
         name = "show",
-        description = "Shows everything about one connection, with its channels and consumers.",
+        description = "Shows the details of a connection, with its channels and consumers.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay connection show node-1.ab12cd34ef56 -o json"})
 final class ShowConnectionCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "ID", description = "Its id, as connection list shows.")
+    @Parameters(index = "0", paramLabel = "ID", description = "Connection id, from 'mainstay connection list'.")
     private String id = "";
 
     @Override

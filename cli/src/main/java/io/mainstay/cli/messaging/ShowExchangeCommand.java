@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 /// `mainstay exchange show`
 @Command(
         name = "show",
-        description = "Shows everything about one exchange.",
+        description = "Shows the details of an exchange.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay exchange show events"})
 final class ShowExchangeCommand extends MessagingAdminCommand {

@@ -15,7 +15,7 @@ import java.util.Map;
 /// `mainstay permission show`
 @Command(
         name = "show",
-        description = "Shows what one user may do, in all virtual hosts. Right of an ADMIN.",
+        description = "Shows the permissions of a user in all virtual hosts. Requires the ADMIN role.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay permission show orders-service --user root"})
 final class ShowPermissionCommand extends MessagingAdminCommand {
@@ -32,7 +32,7 @@ final class ShowPermissionCommand extends MessagingAdminCommand {
         if (permissions.isEmpty()) {
             throw new CliException(
                     ExitCode.NOT_FOUND,
-                    "the user " + TextTable.text(name) + " has no permissions in any virtual host");
+                    "user " + TextTable.text(name) + " has no permissions in any virtual host");
         }
         show(Map.of("items", permissions), () -> ListPermissionsCommand.table(permissions));
         return ExitCode.OK;

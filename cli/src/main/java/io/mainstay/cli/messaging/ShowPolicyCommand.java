@@ -17,10 +17,10 @@ import picocli.CommandLine.Parameters;
         footer = {"  mainstay policy show short-queues"})
 final class ShowPolicyCommand extends MessagingAdminCommand {
 
-    @Parameters(index = "0", paramLabel = "POLICY", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "POLICY", description = "Name of the policy.")
     private String name = "";
 
-    @Option(names = "--operator", description = "The operator policy of that name.")
+    @Option(names = "--operator", description = "Shows the operator policy with this name.")
     private boolean operator;
 
     @Override

@@ -17,7 +17,7 @@ import java.util.Map;
 /// `mainstay queue show`
 @Command(
         name = "show",
-        description = "Shows everything about one queue, and who consumes from it.",
+        description = "Shows the details of a queue and its consumers, with the offset and lag of stream consumers.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay queue show orders"})
 final class ShowQueueCommand extends MessagingAdminCommand {
@@ -61,7 +61,7 @@ final class ShowQueueCommand extends MessagingAdminCommand {
         return offset == null
                 ? line
                 : line
-                        + ", next offset %s, %s behind"
+                        + ", next offset %s, lag %s"
                                 .formatted(offset, CliJson.member(consumer, "lag"));
     }
 }

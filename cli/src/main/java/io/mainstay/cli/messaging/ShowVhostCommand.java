@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         footer = {"  mainstay vhost show orders"})
 final class ShowVhostCommand extends MessagingAdminCommand {
 
-    @Parameters(index = "0", paramLabel = "VHOST", description = "Its name.")
+    @Parameters(index = "0", paramLabel = "VHOST", description = "Name of the virtual host.")
     private String name = "";
 
     @Override

@@ -35,9 +35,9 @@ record TailBindingPlanner(AdminClient client, UnaryOperator<String> collectionPa
         if (bindings.isEmpty()) {
             throw new CliException(
                     ExitCode.NOT_FOUND,
-                    "nothing is bound to the direct exchange "
+                    "no bindings on direct exchange "
                             + TextTable.text(exchange)
-                            + ": name the routing keys with --key");
+                            + ": specify the routing keys with --key");
         }
         return bindings;
     }
@@ -73,9 +73,9 @@ record TailBindingPlanner(AdminClient client, UnaryOperator<String> collectionPa
         if (mirrored.isEmpty()) {
             throw new CliException(
                     ExitCode.NOT_FOUND,
-                    "only the default exchange leads to the queue "
+                    "cannot tail queue "
                             + TextTable.text(queue)
-                            + ", and no other queue can get what it brings: see 'mainstay peek'");
+                            + ": it is bound only to the default exchange, whose messages cannot be copied; use 'mainstay peek'");
         }
         return mirrored;
     }
@@ -97,9 +97,9 @@ record TailBindingPlanner(AdminClient client, UnaryOperator<String> collectionPa
         if (type.equals(CONSISTENT_HASH)) {
             throw new CliException(
                     ExitCode.CONFLICT,
-                    "the exchange "
+                    "cannot tail exchange "
                             + TextTable.text(exchange)
-                            + " gives each message to one of its queues: a further queue would take some away");
+                            + ": it routes each message to one queue, so a temporary queue would take messages from the others");
         }
         return type;
     }

@@ -22,13 +22,13 @@ import java.util.Map;
 @Command(
         name = "tail",
         description =
-                "Prints messages as an exchange routes them, each with the time when it was seen, until Ctrl-C. Nobody loses one: a temporary queue gets copies, of which it keeps the"
-                        + " newest 10,000. It goes with this command, or a minute after it was killed.",
+                "Prints the messages that an exchange routes, each with the time it was seen, until Ctrl-C. Consumers are not affected: a temporary queue receives copies and keeps the"
+                        + " newest 10,000. The queue is deleted on exit, or expires one minute after the command is killed.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay tail events",
             "  mainstay tail events --key order.# --count 10 -o json",
-            "  mainstay tail --queue orders           what is routed to this queue"
+            "  mainstay tail --queue orders           messages routed to this queue"
         })
 final class TailCommand extends MessagingAdminCommand {
 
@@ -41,28 +41,28 @@ final class TailCommand extends MessagingAdminCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "EXCHANGE",
-            description = "The exchange to listen to.")
+            description = "The exchange to tail.")
     private String exchange = "";
 
     @Option(
             names = "--queue",
             paramLabel = "QUEUE",
             description =
-                    "Instead of an exchange: whatever the bindings of this queue bring. What is published to the queue itself, by the default exchange, is"
-                            + " not seen.")
+                    "Tails the bindings of this queue instead of an exchange. Messages published to the queue through the default exchange are"
+                            + " not shown.")
     private String mirroredQueue = "";
 
     @Option(
             names = "--key",
             paramLabel = "KEY",
             description =
-                    "Routing key to listen to; may be repeated (default: everything, at a direct exchange the keys of its bindings).")
+                    "Routing key to tail; may be repeated (default: all; for a direct exchange, the keys of its bindings).")
     private List<String> keys = new ArrayList<>();
 
     @Option(
             names = {"-n", "--count", "--limit"},
             paramLabel = "N",
-            description = "Ends after so many messages (default: never).")
+            description = "Exits after this many messages (default: no limit).")
     private long count = Long.MAX_VALUE;
 
     private volatile boolean shuttingDown;
@@ -70,10 +70,10 @@ final class TailCommand extends MessagingAdminCommand {
     @Override
     protected int run(AdminClient client) {
         if (exchange.isEmpty() == mirroredQueue.isEmpty()) {
-            throw new CliException(ExitCode.USAGE, "give an exchange or --queue, one of them");
+            throw new CliException(ExitCode.USAGE, "specify either an exchange or --queue");
         }
         if (!mirroredQueue.isEmpty() && !keys.isEmpty()) {
-            throw new CliException(ExitCode.USAGE, "--key goes with an exchange, not with --queue");
+            throw new CliException(ExitCode.USAGE, "--key cannot be combined with --queue");
         }
         TailBindingPlanner planner = new TailBindingPlanner(client, this::path, this::path);
         List<Map<String, Object>> copied =

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay user limit`
 @Command(
         name = "limit",
-        description = "Limits of users in messaging: max-connections or max-channels.",
+        description = "Manages the messaging limits of users: max-connections and max-channels.",
         subcommands = {
             ListUserLimitsCommand.class,
             SetLimitCommand.OfUser.class,

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay vhost`
 @Command(
         name = "vhost",
-        description = "Virtual hosts.",
+        description = "Manages virtual hosts.",
         subcommands = {
             ListVhostsCommand.class,
             ShowVhostCommand.class,

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay vhost limit`
 @Command(
         name = "limit",
-        description = "Limits of virtual hosts in messaging: max-connections or max-queues.",
+        description = "Manages the limits of virtual hosts: max-connections and max-queues.",
         subcommands = {
             ListVhostLimitsCommand.class,
             SetLimitCommand.OfVhost.class,

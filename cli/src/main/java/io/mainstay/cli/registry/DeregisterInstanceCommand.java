@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "cancel",
         description =
-                "Removes an instance. A client that lives registers again with its next beat.",
+                "Deregisters an instance. A live client registers again on its next heartbeat.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay registry cancel ORDER order-1:8080 --yes"})
 final class DeregisterInstanceCommand extends RegistryAdminCommand {
@@ -19,13 +19,13 @@ final class DeregisterInstanceCommand extends RegistryAdminCommand {
     @Parameters(
             index = "0",
             paramLabel = "SERVICE",
-            description = "Name of the service, in any letter case.")
+            description = "Name of the service, case-insensitive.")
     private String service = "";
 
     @Parameters(index = "1", paramLabel = "ID", description = "Id of the instance.")
     private String id = "";
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
@@ -35,8 +35,8 @@ final class DeregisterInstanceCommand extends RegistryAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        confirm(yes, "This removes the instance " + id + " of " + service + ".");
-        printResult(client.delete(instancePath(service, id)), "cancelled " + id + " of " + service);
+        confirm(yes, "This deregisters instance " + id + " of " + service + ".");
+        printResult(client.delete(instancePath(service, id)), "deregistered " + id + " of " + service);
         return ExitCode.OK;
     }
 }

@@ -11,31 +11,31 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "release",
         description =
-                "Lets instances go that stopped beating together and are held by protection. Those that live register again with their next beat.",
+                "Evicts the instances that eviction protection keeps because their heartbeats stopped together. Live ones register again on their next heartbeat.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay registry release ORDER",
-            "  mainstay registry release --yes        of all services of the namespace"
+            "  mainstay registry release --yes        for all services in the namespace"
         })
 final class EvictProtectedInstancesCommand extends RegistryAdminCommand {
 
     @Parameters(
             arity = "0..1",
             paramLabel = "SERVICE",
-            description = "Name of the service (default: all of the namespace).")
+            description = "Name of the service (default: all in the namespace).")
     private String service = "";
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
     protected int run(AdminClient client) {
         String target = service.isEmpty() ? "all services" : service;
-        confirm(yes, "This removes the instances of " + target + " that do not beat.");
+        confirm(yes, "This evicts the instances of " + target + " that have stopped sending heartbeats.");
         String serviceFilter = service.isEmpty() ? "" : "&service=" + AdminClient.encodeSegment(service);
         printResult(
                 client.post("/registry/protection/release" + namespaceQuery() + serviceFilter, null),
-                "missing instances of " + target + " are removed");
+                "missing instances of " + target + " will be evicted");
         return ExitCode.OK;
     }
 }

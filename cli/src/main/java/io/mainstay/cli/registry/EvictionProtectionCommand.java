@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /// `mainstay registry protect`
 @Command(
         name = "protect",
-        description = "Shows whether evictions are held and why, or turns this on or off.",
+        description = "Shows whether eviction protection (self-preservation) is suspending evictions and why, or turns it on or off.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay registry protect", "  mainstay registry protect off --yes"})
 final class EvictionProtectionCommand extends RegistryAdminCommand {
@@ -23,7 +23,7 @@ final class EvictionProtectionCommand extends RegistryAdminCommand {
     @Parameters(arity = "0..1", paramLabel = "on|off", description = "The new state.")
     private @Nullable String newState;
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
@@ -34,10 +34,10 @@ final class EvictionProtectionCommand extends RegistryAdminCommand {
             return ExitCode.OK;
         }
         if (!newState.equals("on") && !newState.equals("off")) {
-            throw new CliException(ExitCode.USAGE, "\"" + newState + "\" is not allowed: on or off");
+            throw new CliException(ExitCode.USAGE, "\"" + newState + "\" is invalid; allowed: on, off");
         }
         if (newState.equals("off")) {
-            confirm(yes, "Without protection a lost network may remove all instances.");
+            confirm(yes, "Without protection, a network partition may evict all instances.");
         }
         Object response = client.put("/registry/protection?enabled=" + newState.equals("on"), null);
         printResult(response, "protection is " + newState);

@@ -24,7 +24,7 @@ import java.util.Set;
 /// `mainstay registry instances`
 @Command(
         name = "instances",
-        description = "Lists instances with their leases, of one service or of all.",
+        description = "Lists the instances of one service or of all, with their last heartbeat and remaining lease.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay registry instances ORDER",
@@ -39,14 +39,14 @@ final class ListInstancesCommand extends RegistryAdminCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "SERVICE",
-            description = "Name of the service, in any letter case (default: all).")
+            description = "Name of the service, case-insensitive (default: all).")
     private String service = "";
 
     @Option(
             names = "--status",
             paramLabel = "STATUS",
             split = ",",
-            description = "Those that are ${COMPLETION-CANDIDATES}; several with commas.")
+            description = "Only instances with these statuses, comma-separated: ${COMPLETION-CANDIDATES}.")
     private Set<Status> statuses = Set.of();
 
     enum Status {
@@ -100,7 +100,7 @@ final class ListInstancesCommand extends RegistryAdminCommand {
                                 "status",
                                 "host",
                                 "port",
-                                "last beat",
+                                "last heartbeat",
                                 "lease left",
                                 "held"));
         if (service.isEmpty()) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 /// `mainstay registry namespaces`
 @Command(
         name = "namespaces",
-        description = "Lists the namespaces that hold services and that you may see.",
+        description = "Lists the namespaces that contain services and that you are authorized to see.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay registry namespaces", "  mainstay registry services -n team-a"})
 final class ListNamespacesCommand extends AdminCommand {

@@ -20,7 +20,7 @@ import java.util.Objects;
 /// `mainstay registry services`
 @Command(
         name = "services",
-        description = "Lists the services with the number of their instances.",
+        description = "Lists the services with their instance counts.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay registry services",
@@ -31,7 +31,7 @@ final class ListServicesCommand extends RegistryAdminCommand {
 
     @Mixin private ListOptions listing = new ListOptions();
 
-    @Option(names = "--away", description = "Those with instances that are not UP.")
+    @Option(names = "--away", description = "Only services with instances that are not UP.")
     private boolean notUp;
 
     @Override

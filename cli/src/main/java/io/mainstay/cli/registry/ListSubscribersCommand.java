@@ -18,8 +18,8 @@ import java.util.Map;
 @Command(
         name = "subscribers",
         description = {
-            "Lists who is told of changes over the streaming protocol.",
-            "Those that are behind for longest come first."
+            "Lists the clients that subscribe to registry changes over the streaming protocol.",
+            "Sorted by lag, highest first."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -38,7 +38,7 @@ final class ListSubscribersCommand extends RegistryAdminCommand {
             names = "--limit",
             paramLabel = "N",
             defaultValue = "100",
-            description = "Rows at most, 1 to 1,000 (default: 100).")
+            description = "Max number of rows, 1 to 1,000 (default: 100).")
     private int limit = 100;
 
     @Override
@@ -50,7 +50,7 @@ final class ListSubscribersCommand extends RegistryAdminCommand {
 
     private static TextTable table(@Nullable Object response) {
         TextTable table =
-                new TextTable("subscriber", "service", "selector", "revision", "present", "behind");
+                new TextTable("subscriber", "service", "selector", "revision", "latest", "lag");
         for (Object item : CliJson.list(response, "items")) {
             table.row(
                     CliJson.member(item, "who"),

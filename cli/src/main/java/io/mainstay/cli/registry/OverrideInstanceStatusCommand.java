@@ -9,10 +9,10 @@ import picocli.CommandLine.Parameters;
 /// `mainstay registry status`
 @Command(
         name = "status",
-        description = "Sets a status that goes before the instance's own, or clears it.",
+        description = "Overrides the status that an instance reports, or clears the override.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay registry status ORDER order-1:8080 OUT_OF_SERVICE    drains it",
+            "  mainstay registry status ORDER order-1:8080 OUT_OF_SERVICE    drains the instance",
             "  mainstay registry status ORDER order-1:8080 clear"
         })
 final class OverrideInstanceStatusCommand extends RegistryAdminCommand {
@@ -20,7 +20,7 @@ final class OverrideInstanceStatusCommand extends RegistryAdminCommand {
     @Parameters(
             index = "0",
             paramLabel = "SERVICE",
-            description = "Name of the service, in any letter case.")
+            description = "Name of the service, case-insensitive.")
     private String service = "";
 
     @Parameters(index = "1", paramLabel = "ID", description = "Id of the instance.")
@@ -29,7 +29,7 @@ final class OverrideInstanceStatusCommand extends RegistryAdminCommand {
     @Parameters(
             index = "2",
             paramLabel = "STATUS",
-            description = "${COMPLETION-CANDIDATES}; clear gives the say back to the instance.")
+            description = "${COMPLETION-CANDIDATES}; clear removes the override.")
     private Status status = Status.CLEAR;
 
     enum Status {
@@ -50,7 +50,7 @@ final class OverrideInstanceStatusCommand extends RegistryAdminCommand {
     protected int run(AdminClient client) {
         String path = statusPath(service, id);
         if (status == Status.CLEAR) {
-            printResult(client.delete(path), "cleared the status of " + id + " of " + service);
+            printResult(client.delete(path), "cleared the status override of " + id + " of " + service);
         } else {
             printResult(
                     client.put(path + "&value=" + status.name(), null),

@@ -17,7 +17,7 @@ import java.util.Map;
 @Command(
         name = "register",
         description = {
-            "Registers an instance that cannot do so itself, for 24 h or for --lease; the same command again begins that time anew."
+            "Registers an instance that cannot register itself, for 24 h or the --lease duration. Run the command again to renew the lease."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -31,7 +31,7 @@ final class RegisterInstanceCommand extends RegistryAdminCommand {
     @Parameters(
             index = "0",
             paramLabel = "SERVICE",
-            description = "Name of the service; taken in upper case.")
+            description = "Name of the service; converted to upper case.")
     private String service = "";
 
     @Parameters(index = "1", paramLabel = "ID", description = "Id of the instance.")
@@ -44,10 +44,10 @@ final class RegisterInstanceCommand extends RegistryAdminCommand {
             description = "Host name or address.")
     private String host = "";
 
-    @Option(names = "--ip", paramLabel = "ADDRESS", description = "Address (default: the host).")
+    @Option(names = "--ip", paramLabel = "ADDRESS", description = "IP address (default: the host).")
     private @Nullable String ip;
 
-    @Option(names = "--port", paramLabel = "PORT", description = "Plain port.")
+    @Option(names = "--port", paramLabel = "PORT", description = "Plaintext port.")
     private @Nullable Integer port;
 
     @Option(names = "--secure-port", paramLabel = "PORT", description = "TLS port.")
@@ -56,7 +56,7 @@ final class RegisterInstanceCommand extends RegistryAdminCommand {
     @Option(names = "--zone", paramLabel = "NAME", description = "Zone (default: none).")
     private @Nullable String zone;
 
-    @Option(names = "--weight", paramLabel = "N", description = "0 to 10000 (default 100).")
+    @Option(names = "--weight", paramLabel = "N", description = "Load balancing weight, 0 to 10000 (default 100).")
     private @Nullable Integer weight;
 
     @Option(
@@ -68,13 +68,13 @@ final class RegisterInstanceCommand extends RegistryAdminCommand {
     @Option(
             names = "--lease",
             paramLabel = "SECONDS",
-            description = "How long it lives without a beat, 1 to 86400 (default 86400).")
+            description = "Lease duration: expires after this long without a heartbeat, 1 to 86400 (default 86400).")
     private int leaseSeconds = MAX_LEASE_SECONDS;
 
     @Override
     protected int run(AdminClient client) {
         if (port == null && securePort == null) {
-            throw new CliException(ExitCode.USAGE, "--port, --secure-port or both are needed");
+            throw new CliException(ExitCode.USAGE, "--port or --secure-port is required");
         }
         if (leaseSeconds < 1 || leaseSeconds > MAX_LEASE_SECONDS) {
             throw new CliException(
@@ -83,7 +83,7 @@ final class RegisterInstanceCommand extends RegistryAdminCommand {
         Object response = client.put(instancePath(service, id), body());
         printResult(
                 response,
-                "registered %s of %s for %d s: register it again before they are over"
+                "registered %s of %s for %d s: register it again before the lease expires"
                         .formatted(id, service, leaseSeconds));
         return ExitCode.OK;
     }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay registry`
 @Command(
         name = "registry",
-        description = "Services and their instances.",
+        description = "Manages the service registry: services, instances and leases.",
         subcommands = {
             ListNamespacesCommand.class,
             ListServicesCommand.class,

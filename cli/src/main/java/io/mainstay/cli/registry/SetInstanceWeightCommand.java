@@ -11,11 +11,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "weight",
         description =
-                "Sets how much an instance gets beside the others of its service, or gives it back the weight that it registered with. Balancers that go by"
-                        + " weight follow it.",
+                "Overrides the load balancing weight of an instance, or restores the weight that it registered with. Applies to weighted"
+                        + " load balancers.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay registry weight ORDER order-1:8080 50        half of what one with 100 gets",
+            "  mainstay registry weight ORDER order-1:8080 50        half the traffic of weight 100",
             "  mainstay registry weight ORDER order-1:8080 clear"
         })
 final class SetInstanceWeightCommand extends RegistryAdminCommand {
@@ -25,7 +25,7 @@ final class SetInstanceWeightCommand extends RegistryAdminCommand {
     @Parameters(
             index = "0",
             paramLabel = "SERVICE",
-            description = "Name of the service, in any letter case.")
+            description = "Name of the service, case-insensitive.")
     private String service = "";
 
     @Parameters(index = "1", paramLabel = "ID", description = "Id of the instance.")
@@ -34,7 +34,7 @@ final class SetInstanceWeightCommand extends RegistryAdminCommand {
     @Parameters(
             index = "2",
             paramLabel = "WEIGHT",
-            description = "0 to 10000; clear gives it back its own.")
+            description = "0 to 10000; clear restores the registered weight.")
     private String weight = "";
 
     @Override
@@ -46,14 +46,14 @@ final class SetInstanceWeightCommand extends RegistryAdminCommand {
     protected int run(AdminClient client) {
         String path = instancePath(service, id, "weight");
         if (weight.equals(CLEAR)) {
-            printResult(client.delete(path), id + " of " + service + " has its own weight again");
+            printResult(client.delete(path), id + " of " + service + " uses its registered weight again");
         } else if (weight.matches("[0-9]{1,5}")) {
             printResult(
                     client.put(path + "&value=" + weight, null),
                     "set the weight of " + id + " of " + service + " to " + weight);
         } else {
             throw new CliException(
-                    ExitCode.USAGE, "\"" + weight + "\" is no weight; allowed: 0 to 10000, clear");
+                    ExitCode.USAGE, "\"" + weight + "\" is not a valid weight; allowed: 0 to 10000, clear");
         }
         return ExitCode.OK;
     }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 /// `mainstay registry show`
 @Command(
         name = "show",
-        description = "Shows everything about one instance.",
+        description = "Shows the details of an instance.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay registry show ORDER order-1:8080"})
 final class ShowInstanceCommand extends RegistryAdminCommand {
@@ -18,7 +18,7 @@ final class ShowInstanceCommand extends RegistryAdminCommand {
     @Parameters(
             index = "0",
             paramLabel = "SERVICE",
-            description = "Name of the service, in any letter case.")
+            description = "Name of the service, case-insensitive.")
     private String service = "";
 
     @Parameters(index = "1", paramLabel = "ID", description = "Id of the instance.")

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 @Command(
         name = "watch",
         description =
-                "Prints each change of the registry as it happens, with its time, until Ctrl-C.",
+                "Prints each registry change with its timestamp as it happens, until Ctrl-C.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay registry watch", "  mainstay registry watch -o json --count 10"})
 final class WatchRegistryCommand extends RegistryAdminCommand {
@@ -25,7 +25,7 @@ final class WatchRegistryCommand extends RegistryAdminCommand {
     @Option(
             names = "--count",
             paramLabel = "N",
-            description = "Ends after so many events (default: never).")
+            description = "Exits after this many events (default: no limit).")
     private long count = Long.MAX_VALUE;
 
     @Override
@@ -38,7 +38,7 @@ final class WatchRegistryCommand extends RegistryAdminCommand {
                     return --remaining[0] > 0;
                 });
         if (remaining[0] > 0) {
-            throw new CliException(ExitCode.CANNOT_CONNECT, "the node ended the stream of events");
+            throw new CliException(ExitCode.CANNOT_CONNECT, "the node closed the event stream");
         }
         return ExitCode.OK;
     }

@@ -17,7 +17,7 @@ final class ListServersCommand extends AbstractSavedServerCommand {
 
     @Override
     void run(SavedServerStore saved, PrintWriter out) {
-        TextTable table = new TextTable("server", "address", "in by", "used");
+        TextTable table = new TextTable("server", "address", "auth", "default");
         saved.all()
                 .forEach(
                         (name, server) ->
@@ -29,7 +29,7 @@ final class ListServersCommand extends AbstractSavedServerCommand {
                                                 : server.user() != null
                                                         ? "user " + server.user()
                                                         : null,
-                                        name.equals(saved.defaultName()) ? "where none is named" : null));
+                                        name.equals(saved.defaultName()) ? "yes" : null));
         table.print(out);
     }
 }

@@ -11,17 +11,17 @@ import java.io.PrintWriter;
 @Command(
         name = "remove",
         description =
-                "Forgets a saved server and its token. The node itself knows the token still.",
+                "Removes a saved server and its stored token. The token stays valid on the node.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay server remove prod"})
 final class RemoveServerCommand extends AbstractSavedServerCommand {
 
-    @Parameters(paramLabel = "SERVER", description = "Its name.")
+    @Parameters(paramLabel = "SERVER", description = "Name of the saved server.")
     private String name = "";
 
     @Override
     void run(SavedServerStore saved, PrintWriter out) {
         saved.remove(name);
-        out.println(name + " is forgotten");
+        out.println(name + " removed");
     }
 }

@@ -15,8 +15,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "save",
         description =
-                "Keeps --server, --token, --user and --ca under a name, which --server then takes. The node is asked first whether it lets you in. Passwords"
-                        + " are not kept, tokens are, in a file that only you can read.",
+                "Saves --server, --token, --user and --ca under a name that --server accepts. Verifies the credentials with the node first. Passwords"
+                        + " are not saved; tokens are, in a file that only you can read.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay server save prod --server https://10.0.0.5:8700 --ca ca.pem --user ann",
@@ -24,10 +24,10 @@ import picocli.CommandLine.Parameters;
         })
 final class SaveServerCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "NAME", description = "Letters, digits, dots, dashes and underlines.")
+    @Parameters(paramLabel = "NAME", description = "Letters, digits, dots, dashes and underscores.")
     private String name = "";
 
-    @Option(names = "--use", description = "It is meant from now on where --server is absent.")
+    @Option(names = "--use", description = "Makes it the default server, used when --server is omitted.")
     private boolean use;
 
     @Override
@@ -37,7 +37,7 @@ final class SaveServerCommand extends AdminCommand {
                     ExitCode.USAGE,
                     "\""
                             + name
-                            + "\" is no name; allowed: letters, digits, dots, dashes, underlines");
+                            + "\" is not a valid name; allowed: letters, digits, dots, dashes, underscores");
         }
         client.get("/overview");
         SavedServer server = server().toSave();
@@ -48,7 +48,7 @@ final class SaveServerCommand extends AdminCommand {
         }
         printResult(
                 null,
-                name + " is " + server.url() + (use ? ", and meant where --server is absent" : ""));
+                name + " now points to " + server.url() + (use ? " and is the default server" : ""));
         return ExitCode.OK;
     }
 }

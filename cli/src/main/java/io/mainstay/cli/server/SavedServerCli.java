@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay server`
 @Command(
         name = "server",
-        description = "Names for the nodes that you work with.",
+        description = "Manages saved servers: named connection profiles for nodes.",
         subcommands = {
             SaveServerCommand.class,
             ListServersCommand.class,

@@ -12,18 +12,18 @@ import java.io.PrintWriter;
 /// `mainstay server use`
 @Command(
         name = "use",
-        description = "Says which saved server is meant where --server is absent.",
+        description = "Sets the default server, used when --server is omitted.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay server use prod",
-            "  mainstay server use          this machine's node again"
+            "  mainstay server use          defaults to the local node again"
         })
 final class UseServerCommand extends AbstractSavedServerCommand {
 
     @Parameters(
             arity = "0..1",
             paramLabel = "SERVER",
-            description = "Its name (default: none, so this machine's node).")
+            description = "Name of the saved server (default: none, which selects the local node).")
     private @Nullable String name;
 
     @Override
@@ -31,7 +31,7 @@ final class UseServerCommand extends AbstractSavedServerCommand {
         saved.use(name);
         out.println(
                 name == null
-                        ? "this machine's node is meant where --server is absent"
-                        : name + " is meant where --server is absent");
+                        ? "the local node is now the default server"
+                        : name + " is now the default server");
     }
 }

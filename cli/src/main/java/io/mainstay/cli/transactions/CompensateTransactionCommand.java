@@ -9,7 +9,7 @@ import java.util.Map;
 /// `mainstay transaction compensate`
 @Command(
         name = "compensate",
-        description = "Undoes a transaction that nobody has decided, or a saga that is under way.",
+        description = "Rolls back an undecided transaction, or compensates a running saga.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay transaction compensate order-4711 --reason \"customer called\""})
 final class CompensateTransactionCommand extends TransactionOperationCommand {

@@ -16,11 +16,11 @@ import java.util.List;
 @Command(
         name = "differences",
         description =
-                "Lists where services do not agree with the log, by what they reported last; exit code 1 if there is anything.",
+                "Lists discrepancies between the services' latest reports and the transaction log. Exit code 1 if there are any.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay transaction differences",
-            "  mainstay transaction differences -q || echo somebody has to look"
+            "  mainstay transaction differences -q || echo needs attention"
         })
 final class ListDiscrepanciesCommand extends AdminCommand {
 
@@ -33,7 +33,7 @@ final class ListDiscrepanciesCommand extends AdminCommand {
         show(
                 response,
                 () -> {
-                    TextTable table = new TextTable("service", "gid", "branch", "what");
+                    TextTable table = new TextTable("service", "gid", "branch", "discrepancy");
                     for (Object each : items) {
                         table.row(
                                 CliJson.member(each, "service"),

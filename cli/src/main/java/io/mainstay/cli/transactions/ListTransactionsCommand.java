@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 /// `mainstay transaction list`
 @Command(
         name = "list",
-        description = "Lists transactions, the newest first: the last 1000 that fit.",
+        description = "Lists the latest 1000 matching transactions, newest first.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay transaction list --open --watch",
@@ -28,13 +28,13 @@ final class ListTransactionsCommand extends AdminCommand {
 
     @Mixin private ListOptions listing = new ListOptions();
 
-    @Option(names = "--open", description = "Those that have not ended.")
+    @Option(names = "--open", description = "Only unfinished transactions.")
     private boolean open;
 
-    @Option(names = "--held-up", description = "Those with a call that had no result.")
+    @Option(names = "--held-up", description = "Only stalled transactions: a branch call had no result.")
     private boolean stalled;
 
-    @Option(names = "--parked", description = "Those that wait for an operator.")
+    @Option(names = "--parked", description = "Only parked transactions, which wait for an operator.")
     private boolean parked;
 
     @Option(
@@ -52,7 +52,7 @@ final class ListTransactionsCommand extends AdminCommand {
     @Option(
             names = "--search",
             paramLabel = "TEXT",
-            description = "Part of a gid, of an address or of the client's own data.")
+            description = "Substring of a gid, a branch address or the client's custom data.")
     private String search = "";
 
     @Override

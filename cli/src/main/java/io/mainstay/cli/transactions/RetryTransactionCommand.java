@@ -17,11 +17,11 @@ import java.util.Map;
 /// `mainstay transaction retry`
 @Command(
         name = "retry",
-        description = "Calls at once what waits for another try, also what is parked.",
+        description = "Retries the waiting branch calls of a transaction immediately, including parked ones.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay transaction retry order-4711",
-            "  mainstay transaction retry --all      after a service was out of order"
+            "  mainstay transaction retry --all      after a service outage"
         })
 final class RetryTransactionCommand extends AdminCommand {
 
@@ -29,20 +29,20 @@ final class RetryTransactionCommand extends AdminCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "GID",
-            description = "Names the transaction.")
+            description = "Global transaction id.")
     private String gid = "";
 
-    @Option(names = "--all", description = "All that wait, 1000 at a time.")
+    @Option(names = "--all", description = "Retries all stalled transactions, up to 1000 per run.")
     private boolean all;
 
     @Override
     protected int run(AdminClient client) {
         if (all == !gid.isEmpty()) {
-            throw new CliException(ExitCode.USAGE, "name a transaction, or give --all");
+            throw new CliException(ExitCode.USAGE, "specify either a transaction or --all");
         }
         if (!all) {
             Object response = retry(client, gid);
-            printResult(response, "what waited in " + gid + " is called again");
+            printResult(response, "retrying the waiting calls of " + gid + " now");
             return ExitCode.OK;
         }
         int count = 0;
@@ -58,7 +58,7 @@ final class RetryTransactionCommand extends AdminCommand {
                 // It has gone on by itself.
             }
         }
-        printResult(Map.of("retried", count), count + " transactions are called again");
+        printResult(Map.of("retried", count), count + " transactions retried");
         return ExitCode.OK;
     }
 

@@ -16,12 +16,12 @@ import picocli.CommandLine.Parameters;
 /// `mainstay transaction show`
 @Command(
         name = "show",
-        description = "Shows a transaction: the calls of its branches, and what operators did.",
+        description = "Shows a transaction with its branch calls and operator actions.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay transaction show order-4711"})
 final class ShowTransactionCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "GID", description = "Names the transaction.")
+    @Parameters(index = "0", paramLabel = "GID", description = "Global transaction id.")
     private String gid = "";
 
     @Override
@@ -54,7 +54,7 @@ final class ShowTransactionCommand extends AdminCommand {
                         "state",
                         "tries",
                         "first",
-                        "next or end",
+                        "next or ended",
                         "problem",
                         "address");
         for (Object call : CliJson.list(response, "calls")) {

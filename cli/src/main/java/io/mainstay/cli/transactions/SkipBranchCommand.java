@@ -11,12 +11,12 @@ import java.util.Map;
 @Command(
         name = "skip",
         description =
-                "Takes a call that a branch does not answer for done, because somebody has done it by hand. The others go on.",
+                "Marks the call of an unresponsive branch as done, after it was carried out manually. The other branches continue.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay transaction skip order-4711 02 --reason \"refunded in cash\""})
 final class SkipBranchCommand extends TransactionOperationCommand {
 
-    @Parameters(index = "1", paramLabel = "BRANCH", description = "The branch's id.")
+    @Parameters(index = "1", paramLabel = "BRANCH", description = "Id of the branch.")
     private String branch = "";
 
     @Override

@@ -11,19 +11,19 @@ import java.util.Map;
 @Command(
         name = "stop",
         description =
-                "Ends a transaction as failed and calls nobody any more: what its branches have done stays.",
+                "Marks a transaction as failed and makes no further branch calls. Completed branches are not rolled back.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay transaction stop order-4711 --reason \"settled by hand\" --yes"})
 final class StopTransactionCommand extends TransactionOperationCommand {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Does not ask.")
+            description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
     protected int run(AdminClient client) {
-        confirm(yes, "What its branches have done stays, and nobody is called any more. Stop it?");
+        confirm(yes, "Completed branches are not rolled back, and no further branch is called. Stop the transaction?");
         return operate(client, "stop", Map.of());
     }
 }

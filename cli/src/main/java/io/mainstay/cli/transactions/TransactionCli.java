@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "transaction",
         description =
-                "Transactions across services: what is open, what is stuck, and how to mend it.",
+                "Inspects distributed transactions, and repairs stalled ones.",
         subcommands = {
             ListTransactionsCommand.class,
             ShowTransactionCommand.class,

@@ -14,14 +14,14 @@ import java.util.Map;
 /// What an operator does to one transaction, and why.
 abstract class TransactionOperationCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "GID", description = "Names the transaction.")
+    @Parameters(index = "0", paramLabel = "GID", description = "Global transaction id.")
     private String gid = "";
 
     @Option(
             names = "--reason",
             paramLabel = "TEXT",
             required = true,
-            description = "Why, for those who look later.")
+            description = "Reason, recorded with the transaction.")
     private String reason = "";
 
     /// @param operation the call of the admin API

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 /// `mainstay user token add`
 @Command(
         name = "add",
-        description = "Makes a token and prints it, once.",
+        description = "Creates an API token and prints it once.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay user token add deploy ci --user root",
@@ -18,13 +18,13 @@ import picocli.CommandLine.Parameters;
         })
 final class AddTokenCommand extends UserAdminCommand {
 
-    @Parameters(index = "0", paramLabel = "USER", description = "Whose token it is.")
+    @Parameters(index = "0", paramLabel = "USER", description = "Owner of the token.")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "LABEL", description = "What it is for.")
+    @Parameters(index = "1", paramLabel = "LABEL", description = "Label that identifies the token.")
     private String label = "";
 
-    @Option(names = "--replace", description = "In place of an older one with that label.")
+    @Option(names = "--replace", description = "Replaces an existing token with this label.")
     private boolean replace;
 
     @Override
@@ -32,7 +32,7 @@ final class AddTokenCommand extends UserAdminCommand {
         rejectQuiet("token", "");
         String path = tokenPath(name, label);
         Object response = replace ? client.put(path, null) : client.create(path, null);
-        printResult(response, "made the token " + label + " of " + name + secretLine(response, "token", "Token"));
+        printResult(response, "created token " + label + " for user " + name + secretLine(response, "token", "Token"));
         return ExitCode.OK;
     }
 }

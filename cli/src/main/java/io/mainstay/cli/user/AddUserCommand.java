@@ -21,7 +21,7 @@ import java.util.Map;
 @Command(
         name = "add",
         description =
-                "Adds a user. The first one is an ADMIN. A user who is not a CLIENT closes the whole node to everybody else, but for ports that 'mainstay access open' names; which clients that turns away is said, and asked on a terminal.",
+                "Adds a user. The first user is an ADMIN. Any role except CLIENT turns on authentication for all listeners, except those opened with 'mainstay access open'. Lists the clients that will be rejected, and prompts for confirmation on a terminal.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay user add root                                the first user",
@@ -29,7 +29,7 @@ import java.util.Map;
             "  mainstay user add shop --role service --namespace team-a --user root",
             "  MAINSTAY_NEW_PASSWORD=... mainstay user add ann --role viewer --user root",
             "",
-            "The password is random and printed once, or that of MAINSTAY_NEW_PASSWORD, or asked for with --prompt."
+            "The password comes from --prompt or MAINSTAY_NEW_PASSWORD. Otherwise a random one is generated and printed once."
         })
 final class AddUserCommand extends UserAdminCommand {
 
@@ -46,10 +46,10 @@ final class AddUserCommand extends UserAdminCommand {
             names = {"-n", "--namespace"},
             paramLabel = "NAMESPACE",
             description =
-                    "Binds the user to this namespace; give it again for more. Without it the user reaches all.")
+                    "Restricts the user to this namespace; may be repeated (default: all namespaces).")
     private List<String> namespaces = List.of();
 
-    @Option(names = "--yes", description = "Does not ask whether clients may be turned away.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt about clients that will be rejected.")
     private boolean yes;
 
     @Mixin private NewPasswordOptions password = new NewPasswordOptions();
@@ -87,11 +87,11 @@ final class AddUserCommand extends UserAdminCommand {
 
     private String authenticationNotice(@Nullable Object response) {
         return !CliJson.list(response, "closed").isEmpty()
-                ? "\nFrom now on the node wants credentials on "
+                ? "\nAuthentication is now required on "
                         + TextTable.text(CliJson.member(response, "closed"))
-                        + " and for messaging: --user "
+                        + " and for messaging. Use --user "
                         + name
-                        + " with MAINSTAY_PASSWORD here,\nhttp://NAME:PASSWORD@host:8761/eureka in Eureka clients (add a user with --role service for them)."
+                        + " with MAINSTAY_PASSWORD in the CLI,\nand http://NAME:PASSWORD@host:8761/eureka in Eureka clients (add a user with --role service for them)."
                 : "";
     }
 }

@@ -13,13 +13,13 @@ import java.util.Map;
 /// `mainstay user password`
 @Command(
         name = "password",
-        description = "Changes a password: an ADMIN any, others their own. Tokens stay.",
+        description = "Changes a password. An ADMIN can change any user's, others only their own. Tokens stay valid.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay user password ann --user root             a random one, printed once",
-            "  mainstay user password ann --prompt --user ann     one's own",
+            "  mainstay user password ann --user root             generates one and prints it once",
+            "  mainstay user password ann --prompt --user ann     changes your own password",
             "",
-            "The password is random and printed once, or that of MAINSTAY_NEW_PASSWORD, or asked for with --prompt."
+            "The password comes from --prompt or MAINSTAY_NEW_PASSWORD. Otherwise a random one is generated and printed once."
         })
 final class ChangePasswordCommand extends UserAdminCommand {
 

@@ -18,7 +18,7 @@ import java.time.temporal.ChronoUnit;
 @Command(
         name = "list",
         description =
-                "Lists the users with their roles, their namespaces and the labels of their tokens.",
+                "Lists the users with their roles, namespaces and token labels.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay user list --user root", "  mainstay user list --user root -o json"})
 final class ListUsersCommand extends UserAdminCommand {

@@ -18,7 +18,7 @@ public final class NewPasswordOptions {
 
     @Option(
             names = "--prompt",
-            description = "Asks for the new password, instead of a random one that is shown once.")
+            description = "Prompts for the new password, instead of generating a random one that is shown once.")
     private boolean prompt;
 
     /// The password that was chosen, or null for a random one.
@@ -30,11 +30,11 @@ public final class NewPasswordOptions {
         Console console = System.console();
         if (console == null || !console.isTerminal()) {
             throw new CliException(
-                    ExitCode.USAGE, "--prompt needs a terminal; elsewhere set " + ENV_VARIABLE);
+                    ExitCode.USAGE, "--prompt requires a terminal; without one, set " + ENV_VARIABLE);
         }
-        String first = promptFor(console, "New password of " + user + ": ");
-        if (!first.equals(promptFor(console, "The same again: "))) {
-            throw new CliException(ExitCode.USAGE, "the two passwords differ; nothing was changed");
+        String first = promptFor(console, "New password for " + user + ": ");
+        if (!first.equals(promptFor(console, "Repeat the password: "))) {
+            throw new CliException(ExitCode.USAGE, "the passwords do not match; nothing was changed");
         }
         return first;
     }
@@ -42,7 +42,7 @@ public final class NewPasswordOptions {
     private static String promptFor(Console console, String promptText) {
         char[] typed = console.readPassword("%s", promptText);
         if (typed == null || typed.length == 0) {
-            throw new CliException(ExitCode.USAGE, "no password; nothing was changed");
+            throw new CliException(ExitCode.USAGE, "no password entered; nothing was changed");
         }
         return new String(typed);
     }

@@ -10,24 +10,24 @@ import picocli.CommandLine.Parameters;
 /// `mainstay user token remove`
 @Command(
         name = "remove",
-        description = "Removes a token: who uses it is refused from then on.",
+        description = "Revokes a token. Clients that use it are rejected from then on.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay user token remove deploy ci --yes --user root"})
 final class RemoveTokenCommand extends UserAdminCommand {
 
-    @Parameters(index = "0", paramLabel = "USER", description = "Whose token it is.")
+    @Parameters(index = "0", paramLabel = "USER", description = "Owner of the token.")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "LABEL", description = "What it is for.")
+    @Parameters(index = "1", paramLabel = "LABEL", description = "Label that identifies the token.")
     private String label = "";
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
     protected int run(AdminClient client) {
-        confirm(yes, "This removes the token " + label + " of " + name + ".");
-        printResult(client.delete(tokenPath(name, label)), "removed the token " + label + " of " + name);
+        confirm(yes, "This removes token " + label + " of user " + name + ".");
+        printResult(client.delete(tokenPath(name, label)), "removed token " + label + " of user " + name);
         return ExitCode.OK;
     }
 }

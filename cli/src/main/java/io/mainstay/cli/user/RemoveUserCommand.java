@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "remove",
         description =
-                "Removes a user with all tokens, permissions and limits. The last ADMIN goes last.",
+                "Removes a user with all tokens, permissions and limits. The last ADMIN can be removed only when no other user remains.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay user remove ann --yes --user root"})
 final class RemoveUserCommand extends UserAdminCommand {
@@ -19,12 +19,12 @@ final class RemoveUserCommand extends UserAdminCommand {
     @Parameters(paramLabel = "NAME", description = "Name of the user.")
     private String name = "";
 
-    @Option(names = "--yes", description = "Does not ask.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
     protected int run(AdminClient client) {
-        confirm(yes, "This removes the user " + name + " and its tokens, permissions and limits.");
+        confirm(yes, "This removes user " + name + " and its tokens, permissions and limits.");
         printResult(client.delete(userPath(name)), "removed " + name);
         return ExitCode.OK;
     }

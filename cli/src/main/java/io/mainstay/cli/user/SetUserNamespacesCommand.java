@@ -15,13 +15,13 @@ import java.util.Map;
 @Command(
         name = "namespaces",
         description =
-                "Binds a user to namespaces, in place of those it was bound to; it holds at once.",
+                "Restricts a user to the given namespaces, replacing the previous list. Takes effect immediately.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay user namespaces shop team-a team-b --user root",
             "  mainstay user namespaces shop --all --user root",
             "",
-            "A bound user has its rights in these namespaces only. An ADMIN is never bound."
+            "A restricted user has permissions only in these namespaces. An ADMIN cannot be restricted."
         })
 final class SetUserNamespacesCommand extends UserAdminCommand {
 
@@ -32,24 +32,24 @@ final class SetUserNamespacesCommand extends UserAdminCommand {
             index = "1..*",
             arity = "0..*",
             paramLabel = "NAMESPACE",
-            description = "What the user is bound to, at most 32.")
+            description = "Allowed namespaces, at most 32.")
     private List<String> namespaces = List.of();
 
-    @Option(names = "--all", description = "Ends the binding: the user reaches all namespaces.")
+    @Option(names = "--all", description = "Removes the restriction: the user can access all namespaces.")
     private boolean all;
 
     @Override
     protected int run(AdminClient client) {
         if (all == !namespaces.isEmpty()) {
-            throw new CliException(ExitCode.USAGE, "give the namespaces, or --all");
+            throw new CliException(ExitCode.USAGE, "specify either namespaces or --all");
         }
         // Only of a user who is there: a new one needs more than namespaces.
         client.get(userPath(name));
         printResult(
                 client.put(userPath(name), Map.of("namespaces", namespaces)),
                 all
-                        ? name + " reaches all namespaces now"
-                        : name + " is bound to " + String.join(", ", namespaces) + " now");
+                        ? name + " can now access all namespaces"
+                        : name + " is now restricted to " + String.join(", ", namespaces));
         return ExitCode.OK;
     }
 }

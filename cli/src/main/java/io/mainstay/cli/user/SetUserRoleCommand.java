@@ -11,13 +11,13 @@ import java.util.Map;
 /// `mainstay user role`
 @Command(
         name = "role",
-        description = "Changes what a user may do; password and tokens stay.",
+        description = "Changes the role of a user. The password and tokens stay valid.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay user role ann operator --user root",
             "",
-            "ADMIN: everything. OPERATOR: everything but users. VIEWER: reads everything but users.",
-            "SERVICE: an application; registers and reads on Eureka's port, and has no part in the admin API.",
+            "ADMIN: full access. OPERATOR: everything except users. VIEWER: read-only, except users.",
+            "SERVICE: for applications; registers and reads on the Eureka listener, with no access to the admin API.",
             "CLIENT: messaging only."
         })
 final class SetUserRoleCommand extends UserAdminCommand {
@@ -32,7 +32,7 @@ final class SetUserRoleCommand extends UserAdminCommand {
     protected int run(AdminClient client) {
         // Only of a user who is there: a new one needs more than a role.
         client.get(userPath(name));
-        printResult(client.put(userPath(name), Map.of("role", role.name())), name + " is " + role + " now");
+        printResult(client.put(userPath(name), Map.of("role", role.name())), name + " now has the role " + role);
         return ExitCode.OK;
     }
 }

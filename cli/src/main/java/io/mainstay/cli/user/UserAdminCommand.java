@@ -36,7 +36,7 @@ abstract class UserAdminCommand extends AdminCommand {
                     ExitCode.USAGE,
                     "--quiet would hide the "
                             + secret
-                            + ", which is shown this once; nothing was changed"
+                            + ", which is shown only once; nothing was changed"
                             + hint);
         }
     }

@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 /// `mainstay user`
 @Command(
         name = "user",
-        description = "Users, their roles and tokens.",
+        description = "Manages users, roles and API tokens.",
         subcommands = {
             AddUserCommand.class,
             ListUsersCommand.class,
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay user add root                        the first user of a node on loopback",
-            "  mainstay user init --data /var/lib/mainstay   the first user of a node that does not run",
+            "  mainstay user init --data /var/lib/mainstay   the first user of a stopped node",
             "  mainstay user list --user root"
         })
 public final class UserCli {

@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "token",
         description =
-                "Tokens for programs: as good as the password of their user, and removed one by one.",
+                "Manages API tokens for programs. A token has the permissions of its user and can be revoked individually.",
         subcommands = {AddTokenCommand.class, RemoveTokenCommand.class},
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",

@@ -39,18 +39,18 @@ public record ClientOptions(
     public ClientOptions {
         addresses = List.copyOf(addresses);
         if (addresses.isEmpty()) {
-            throw new IllegalArgumentException("A client needs the address of a node.");
+            throw new IllegalArgumentException("At least one node address is required.");
         }
         for (String address : addresses) {
             Matcher parts = ADDRESS.matcher(address);
             if (!parts.matches() || Integer.parseInt(parts.group(2)) > 65_535) {
                 throw new IllegalArgumentException(
-                        "'%s' is no address; it looks like localhost:8701.".formatted(address));
+                        "Invalid address '%s': expected host:port, such as localhost:8701.".formatted(address));
             }
         }
         if (beat.toMillis() < 100 || lease.compareTo(beat) < 0) {
             throw new IllegalArgumentException(
-                    "Beats come every 100 ms at the most, and a lease (%s) is not shorter than the time between beats (%s)."
+                    "The heartbeat interval must be at least 100 ms, and the lease (%s) must not be shorter than the heartbeat interval (%s)."
                             .formatted(lease, beat));
         }
     }

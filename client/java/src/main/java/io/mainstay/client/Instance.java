@@ -39,14 +39,14 @@ public record Instance(
     public Instance {
         if (service.isBlank() || instanceId.isBlank() || host.isBlank()) {
             throw new IllegalArgumentException(
-                    "An instance has a service, an instance id and a host.");
+                    "The service, instance id and host of an instance must not be blank.");
         }
         service = service.toLowerCase(Locale.ROOT);
         requirePort("port", port);
         requirePort("securePort", securePort);
         if (weight < 0 || weight > MAX_WEIGHT) {
             throw new IllegalArgumentException(
-                    "The weight is %d; allowed are 0 to %d.".formatted(weight, MAX_WEIGHT));
+                    "Invalid weight %d (allowed: 0 to %d).".formatted(weight, MAX_WEIGHT));
         }
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
         metadata = Collections.unmodifiableSortedMap(new TreeMap<>(metadata));
@@ -55,7 +55,7 @@ public record Instance(
     private static void requirePort(String name, int port) {
         if (port < 0 || port > 65_535) {
             throw new IllegalArgumentException(
-                    "%s is %d; allowed are 0 (none) to 65535.".formatted(name, port));
+                    "Invalid %s %d (allowed: 1 to 65535, or 0 for none).".formatted(name, port));
         }
     }
 

@@ -90,7 +90,7 @@ public final class MainstayClient implements AutoCloseable {
     }
 
     private static <T> CompletableFuture<T> closedFailure() {
-        return CompletableFuture.failedFuture(new RefusedException("The client was closed."));
+        return CompletableFuture.failedFuture(new RefusedException("The client is closed."));
     }
 
     /// Drains, says goodbye and ends; takes 6 s at the most: 2 s for each step, and 1 s for a listener that runs. From a
@@ -111,7 +111,7 @@ public final class MainstayClient implements AutoCloseable {
         if (link.state().connected()) {
             await(link.drain(), "The node did not confirm the drain");
         }
-        await(link.finish(), "The node did not end the stream");
+        await(link.finish(), "The node did not close the stream");
         loop.close();
         callbacks.close();
     }

@@ -27,7 +27,7 @@ public record Selector(Set<String> zones, Map<String, String> labels) {
         if (Math.max(zones.size(), labels.size()) > MAX_NAMES
                 || Math.max(bytes, zones.stream().mapToLong(Selector::utf8Length).sum()) > MAX_BYTES) {
             throw new IllegalArgumentException(
-                    "A selector has at most %d zones and %d labels, and %d bytes of either."
+                    "Selector too large: the limits are %d zones and %d labels, and %d bytes each for all zones and for all labels."
                             .formatted(MAX_NAMES, MAX_NAMES, MAX_BYTES));
         }
     }

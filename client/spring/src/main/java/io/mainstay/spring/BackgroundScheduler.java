@@ -37,7 +37,7 @@ final class BackgroundScheduler implements AutoCloseable {
         try {
             executor.execute(() -> runLogged(description, action));
         } catch (RejectedExecutionException e) {
-            LOG.debug("The application ends; {} is not called any more", description);
+            LOG.debug("The application is shutting down; skipping {}", description);
         }
     }
 
@@ -45,7 +45,7 @@ final class BackgroundScheduler implements AutoCloseable {
         try {
             action.run();
         } catch (RuntimeException e) {
-            LOG.warn("Failed: {}: {}", description, e.toString());
+            LOG.warn("Background task failed ({}): {}", description, e.toString());
         }
     }
 

@@ -26,7 +26,7 @@ final class HeartbeatEventPublisher implements Runnable, ApplicationListener<Con
     @Override
     public void run() {
         if (pending.compareAndSet(false, true)) {
-            background.submit("a listener to changes of the registry", this::publish);
+            background.submit("notification of registry change listeners", this::publish);
         }
     }
 

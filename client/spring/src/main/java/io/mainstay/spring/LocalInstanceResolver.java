@@ -68,8 +68,8 @@ final class LocalInstanceResolver {
                 firstNonBlank(properties.getService(), environment.getProperty("spring.application.name", ""));
         if (name.isBlank()) {
             throw new IllegalStateException(
-                    "An application registers under a name: set spring.application.name, or mainstay.discovery.service,"
-                            + " or mainstay.discovery.register=false.");
+                    "No service name to register: set spring.application.name or mainstay.discovery.service,"
+                            + " or set mainstay.discovery.register=false.");
         }
         return name;
     }

@@ -66,7 +66,7 @@ public final class MainstayAutoRegistration implements SmartLifecycle {
             }
             if (registration.getPort() == 0) {
                 LOG.info(
-                        "This application has no web server and is not registered; mainstay.discovery.port registers it.");
+                        "Not registering this application because it has no web server; set mainstay.discovery.port to register it.");
                 return;
             }
             running = true;

@@ -94,7 +94,7 @@ public class MainstayClientProperties {
         String bearer = token;
         if (bearer != null && user != null) {
             throw new IllegalStateException(
-                    "mainstay.client.token and mainstay.client.username are both set; one of them says who this is.");
+                    "mainstay.client.token and mainstay.client.username are both set; use only one of them.");
         }
         if (bearer != null) {
             return Credentials.token(() -> bearer);
@@ -104,7 +104,7 @@ public class MainstayClientProperties {
         }
         if (user == null || secret == null) {
             throw new IllegalStateException(
-                    "mainstay.client.username and mainstay.client.password go together; one of them is missing.");
+                    "mainstay.client.username and mainstay.client.password must be set together; one of them is missing.");
         }
         return Credentials.basic(user, secret);
     }

@@ -45,7 +45,7 @@ public class MainstayDiscoveryAutoConfiguration {
             MainstayDiscoveryProperties properties) {
         ServiceNameCatalog catalog = new ServiceNameCatalog(client, heartbeat);
         background.schedulePeriodic(
-                properties.getCatalogInterval(), "the question for service names", catalog::fetchNames);
+                properties.getCatalogInterval(), "refresh of the service names", catalog::fetchNames);
         return catalog;
     }
 

@@ -161,12 +161,12 @@ public class MainstayLockRegistry implements LockRegistry {
             HeldLock held = state == null ? null : state.held;
             if (state == null || held == null) {
                 throw new IllegalMonitorStateException(
-                        "this thread does not hold the lock " + name);
+                        "The current thread does not hold lock " + name);
             }
             if (!held.isHeld()) {
                 clearLostLock(state);
                 throw new ConcurrentModificationException(
-                        "the lock " + name + " was lost: others may have had it");
+                        "Lock " + name + " was lost; another process may have held it");
             }
             try {
                 if (state.localLock.getHoldCount() == 1) {
@@ -185,14 +185,14 @@ public class MainstayLockRegistry implements LockRegistry {
             HeldLock held = state == null ? null : state.held;
             if (held == null) {
                 throw new IllegalMonitorStateException(
-                        "this thread does not hold the lock " + name);
+                        "The current thread does not hold lock " + name);
             }
             return held.token();
         }
 
         @Override
         public Condition newCondition() {
-            throw new UnsupportedOperationException("locks across processes have no conditions");
+            throw new UnsupportedOperationException("Distributed locks do not support conditions");
         }
 
         @Override

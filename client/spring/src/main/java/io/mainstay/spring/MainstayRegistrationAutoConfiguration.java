@@ -61,7 +61,7 @@ public class MainstayRegistrationAutoConfiguration {
                         check.isEnabled() ? health.getIfUnique() : null);
         background.schedulePeriodic(
                 check.getInterval(),
-                "the look at the application's health",
+                "application health check",
                 () -> autoRegistration.checkHealth(client.state().connected()));
         return autoRegistration;
     }

@@ -67,7 +67,7 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
             requestedStatus = InstanceStatus.UNKNOWN;
         }
         if (handle != null) {
-            await(handle.cancel(), "cancelled " + handle.instance().instanceId());
+            await(handle.cancel(), "deregistered " + handle.instance().instanceId());
         }
     }
 
@@ -90,7 +90,7 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
             }
         }
         throw new IllegalArgumentException(
-                "'%s' is no status; allowed are %s and %s."
+                "Invalid status '%s' (allowed: %s and %s)."
                         .formatted(
                                 name, Arrays.toString(InstanceStatus.values()), CANCEL_OVERRIDE));
     }
@@ -130,7 +130,7 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
         if (handle == null || requestedStatus == status) {
             return CompletableFuture.completedFuture(null);
         }
-        LOG.info("{} is {}, was {}", handle.instance().instanceId(), status, requestedStatus);
+        LOG.info("Instance {} is now {} (was {})", handle.instance().instanceId(), status, requestedStatus);
         requestedStatus = status;
         return handle.status(status);
     }
@@ -143,7 +143,7 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
                             if (failure == null) {
                                 LOG.info("Mainstay: registered {}", id);
                             } else if (isCurrent(handle)) {
-                                LOG.error("Mainstay: {} is refused: {}", id, failure.getMessage());
+                                LOG.error("Mainstay: registration of {} rejected: {}", id, failure.getMessage());
                             }
                         });
     }
@@ -154,7 +154,7 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
 
     private boolean await(CompletableFuture<Void> step, String outcome) {
         if (!client.state().connected()) {
-            LOG.info("Mainstay: no node is connected, so nobody can confirm that it is {}", outcome);
+            LOG.info("Mainstay: no node is connected, so '{}' cannot be confirmed", outcome);
             return false;
         }
         try {
@@ -164,7 +164,7 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("Mainstay: not known whether it is {}: {}", outcome, e.toString());
+            LOG.warn("Mainstay: '{}' was not confirmed: {}", outcome, e.toString());
         }
         return false;
     }

@@ -37,7 +37,7 @@ final class ServiceNameCatalog {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("The names of services are those known before: {}", e.toString());
+            LOG.debug("Cannot refresh the service names; using the cached list: {}", e.toString());
         }
         return cached;
     }

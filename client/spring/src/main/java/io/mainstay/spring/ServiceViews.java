@@ -116,11 +116,11 @@ public final class ServiceViews implements AutoCloseable {
 
     private List<ServiceInstance> warnNoView(String service) {
         LOG.warn(
-                "Nothing is known of '{}' after {} ms: {}.",
+                "No view of service '{}' after {} ms: {}.",
                 service,
                 firstViewTimeout.toMillis(),
                 client.state().connected()
-                        ? "the node has not answered yet"
+                        ? "the node has not responded yet"
                         : "no node is connected (" + client.state().problem() + ")");
         return List.of();
     }

@@ -26,11 +26,11 @@ public final class BackupFrameReader {
         byte[] line = in.readNBytes(BackupFrame.firstLine().length);
         String text = new String(line, StandardCharsets.US_ASCII);
         if (!text.startsWith(BackupFrame.MAGIC)) {
-            throw new IOException(name + " is no backup of Mainstay");
+            throw new IOException(name + " is not a Mainstay backup");
         }
         if (!text.equals(new String(BackupFrame.firstLine(), StandardCharsets.US_ASCII))) {
             throw new IOException(
-                    "%s has format %s, and this release reads format %d: restore it with the release that made it, or a later one"
+                    "%s has format %s, but this release reads format %d: restore it with the release that created it, or a later one"
                             .formatted(
                                     name,
                                     text.substring(BackupFrame.MAGIC.length()).strip(),
@@ -90,11 +90,11 @@ public final class BackupFrameReader {
 
     private IOException truncatedError() {
         return new IOException(
-                "%s is cut off: it ends after %,d bytes, in the middle".formatted(name, position));
+                "%s is truncated: it ends unexpectedly after %,d bytes".formatted(name, position));
     }
 
     private IOException corruptError(long from) {
         return new IOException(
-                "%s is damaged between bytes %,d and %,d".formatted(name, from, position));
+                "%s is corrupt between bytes %,d and %,d".formatted(name, from, position));
     }
 }

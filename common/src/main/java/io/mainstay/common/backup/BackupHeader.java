@@ -64,14 +64,14 @@ public record BackupHeader(
                     Long.parseLong(requireField(fields, "bytes")),
                     !"false".equals(fields.get("alone")));
         } catch (NumberFormatException e) {
-            throw new IOException("the head of the backup cannot be read: " + e.getMessage(), e);
+            throw new IOException("Invalid backup header: " + e.getMessage(), e);
         }
     }
 
     private static String requireField(Map<String, String> fields, String name) throws IOException {
         String value = fields.get(name);
         if (value == null) {
-            throw new IOException("the head of the backup says no " + name);
+            throw new IOException("The backup header lacks the field " + name);
         }
         return value;
     }

@@ -76,12 +76,12 @@ public record Setting(
         return switch (type) {
             case NUMBER ->
                     formatNumber(min) + " to " + formatNumber(max) + (unit.isEmpty() ? "" : " " + unit);
-            case RATIO -> "0 to 1, as 0.01";
+            case RATIO -> "0 to 1, for example 0.01";
             case SWITCH -> "true or false";
             case CHOICE -> String.join(", ", allowed);
             case TEXT -> "text of up to " + SettingValueParser.MAX_TEXT + " characters";
             case PATH, CERTIFICATE -> "a path";
-            case LIST -> "texts joined by commas, up to " + SettingValueParser.MAX_ENTRIES;
+            case LIST -> "comma-separated values, up to " + SettingValueParser.MAX_ENTRIES;
         };
     }
 

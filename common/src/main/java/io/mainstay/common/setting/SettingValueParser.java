@@ -39,7 +39,7 @@ final class SettingValueParser {
         boolean path = setting.type() == Type.PATH || setting.type() == Type.CERTIFICATE;
         if (path && text.startsWith("~")) {
             return Optional.of(
-                    "%s is \"%s\", but only a shell replaces ~: write the whole path, or ./~ for a folder of that name"
+                    "%s is \"%s\", but only a shell expands ~: use the full path, or ./~ for a directory of that name"
                             .formatted(setting.key(), abbreviate(text)));
         }
         boolean valid =

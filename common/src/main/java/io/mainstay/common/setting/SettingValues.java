@@ -57,13 +57,13 @@ public interface SettingValues {
         settings.forEach(setting -> byKey.put(setting.key(), setting));
         overrides.forEach(
                 (key, text) -> {
-                    Setting setting = Check.present(byKey.get(key), "no setting %s", key);
+                    Setting setting = Check.present(byKey.get(key), "undeclared setting %s", key);
                     setting.validate(text).ifPresent(reason -> Check.that(false, "%s", reason));
                 });
         return new SettingValues() {
             @Override
             public Setting setting(String key) {
-                return Check.present(byKey.get(key), "no setting %s", key);
+                return Check.present(byKey.get(key), "undeclared setting %s", key);
             }
 
             @Override

@@ -21,7 +21,7 @@ record ClientLibrary(String displayName, String failureDetection, Launcher launc
     static ClientLibrary eureka(Path java, Path target) {
         return new ClientLibrary(
                 "the stock Eureka starter",
-                "only its lease of 3 s can tell",
+                "detected only when its 3 s lease expires",
                 (registry, logs, name) ->
                         DemoServiceProcess.launch(
                                 java,
@@ -36,7 +36,7 @@ record ClientLibrary(String displayName, String failureDetection, Launcher launc
     static ClientLibrary streaming(Path java, Path target) {
         return new ClientLibrary(
                 "Mainstay's starter",
-                "its connection tells, after a grace of 2 s",
+                "detected by its closed connection, after a 2 s grace period",
                 (registry, logs, name) ->
                         DemoServiceProcess.launchStreaming(
                                 java,

@@ -50,7 +50,7 @@ record ClusterRegistry(List<NodeProcess> nodes) implements RegistryUnderTest {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             cluster.close();
-            throw new IllegalStateException("interrupted at the start", e);
+            throw new IllegalStateException("Interrupted while starting the cluster", e);
         } catch (RuntimeException | Error e) {
             cluster.close();
             throw e;
@@ -60,7 +60,7 @@ record ClusterRegistry(List<NodeProcess> nodes) implements RegistryUnderTest {
     /// Until any node may be lost.
     private void awaitFaultTolerant() {
         Conditions.await(
-                "the nodes to have each other's state",
+                "the nodes to replicate each other's state",
                 Duration.ofMinutes(2),
                 () ->
                         TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster")

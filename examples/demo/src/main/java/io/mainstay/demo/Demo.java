@@ -32,8 +32,8 @@ import java.util.function.Supplier;
         name = "mainstay demo",
         mixinStandardHelpOptions = true,
         description = {
-            "Starts a node and six Spring Cloud services on it, changes and breaks things, and prints",
-            "when each change was seen: with the stock Eureka starter, with Mainstay's, side by side.",
+            "Starts a node and six Spring Cloud services, injects changes and faults, and prints how fast",
+            "each one propagated, comparing the stock Eureka starter with Mainstay's starter.",
             "Orders go through a queue with stock Spring AMQP; at the end every one is accounted for.",
             "Takes two to three minutes and 2 GiB of memory."
         },
@@ -41,51 +41,51 @@ import java.util.function.Supplier;
             "",
             "Examples:",
             "  ./mainstay demo",
-            "  ./mainstay demo --keep    leaves everything running to look around",
-            "  ./mainstay demo --nodes 3 the node that dies is one of three, and the others go on",
-            "  ./mainstay demo --short   only the kill of the node",
-            "  ./mainstay demo --peer    the same story on a Spring Eureka server"
+            "  ./mainstay demo --keep      leaves everything running for you to explore",
+            "  ./mainstay demo --nodes 3   kills one of three nodes and shows the failover",
+            "  ./mainstay demo --short     only kills the node",
+            "  ./mainstay demo --peer      runs the same scenario on a Spring Eureka server"
         })
 public final class Demo implements Callable<Integer> {
     private static final int MAX_NODES = 9;
 
-    @Option(names = "--java", hidden = true, description = "the java program for all processes")
+    @Option(names = "--java", hidden = true, description = "Java executable for all processes.")
     private Path java = JavaProcess.sameJava();
 
-    @Option(names = "--server-classpath", hidden = true, description = "class path of the node")
+    @Option(names = "--server-classpath", hidden = true, description = "Class path of the node.")
     private @Nullable String serverClasspath;
 
     @Option(
             names = "--node-flags",
             hidden = true,
             split = " ",
-            description = "JVM flags of the node")
+            description = "JVM flags of the node.")
     private List<String> nodeFlags = List.of();
 
     @Option(
             names = "--service-dir",
             hidden = true,
             required = true,
-            description = "build folder of the demo service")
+            description = "Build directory of the demo service.")
     private @Nullable Path serviceDir;
 
     @Option(
             names = "--streaming-dir",
             hidden = true,
-            description = "build folder of the demo service with Mainstay's starter")
+            description = "Build directory of the demo service with Mainstay's starter.")
     private @Nullable Path streamingDir;
 
     @Option(
             names = "--peer-dir",
             hidden = true,
-            description = "build folder of examples/eureka-peer, for --peer")
+            description = "Build directory of examples/eureka-peer, for --peer.")
     private @Nullable Path peerDir;
 
     @Option(
             names = "--peer",
             description = {
-                "tells the same story on a Spring Eureka server with its defaults, to compare:",
-                "without a queue, orders are calls from service to service (five to ten minutes)"
+                "Run the same scenario on a Spring Eureka server with default settings, for comparison.",
+                "Services call each other directly, without a queue. Takes five to ten minutes."
             })
     private boolean peer;
 
@@ -94,20 +94,20 @@ public final class Demo implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "1",
             description = {
-                "tells it on a cluster of N nodes, 3 to 9, which loses the one that all clients",
-                "talk to (default 1: the only node dies and comes back)"
+                "Run on a cluster of N nodes (3 to 9) and kill the node that all clients are",
+                "connected to. Default: 1, a single node that is killed and restarted."
             })
     private int nodes = 1;
 
     @Option(
             names = "--short",
             description = {
-                "tells only how the registry or the node dies, with the stock Eureka starter (one",
-                "minute)"
+                "Only kill the registry or the node, with the stock Eureka starter (takes one",
+                "minute)."
             })
     private boolean shortRun;
 
-    @Option(names = "--keep", description = "leaves node, services and orders running until Ctrl-C")
+    @Option(names = "--keep", description = "Keep the node, the services and the orders running until Ctrl-C.")
     private boolean keep;
 
     private Demo() {}
@@ -122,14 +122,14 @@ public final class Demo implements Callable<Integer> {
         if (serviceDir == null || (peer ? peerDir == null : serverClasspath == null)) {
             throw new CommandLine.ParameterException(
                     new CommandLine(this),
-                    "give --service-dir, and --server-classpath or, with --peer, --peer-dir");
+                    "Missing options: --service-dir is required, with --server-classpath or (for --peer) --peer-dir");
         }
         if (nodes != 1 && (peer || nodes < 3 || nodes > MAX_NODES)) {
             throw new CommandLine.ParameterException(
                     new CommandLine(this),
                     peer
-                            ? "--peer is one server: leave --nodes out"
-                            : "--nodes is %d; allowed: 1, and 3 to %d"
+                            ? "--nodes cannot be combined with --peer, which runs a single server"
+                            : "Invalid --nodes %d (allowed: 1, or 3 to %d)"
                                     .formatted(nodes, MAX_NODES));
         }
         Path directory = Files.createTempDirectory("mainstay-demo-");
@@ -145,10 +145,10 @@ public final class Demo implements Callable<Integer> {
                 boolean last = library == libraries.getLast();
                 runScenario(progress, report, library, directory.resolve("story-" + reports.size()), last);
             }
-            progress.step("ending everything");
+            progress.step("stopping all processes");
         } catch (AssertionError | IllegalStateException e) {
             reports.forEach(report -> report.print(out, "the registry"));
-            out.println("The demo stopped: " + e.getMessage());
+            out.println("The demo failed: " + e.getMessage());
             out.println("Logs: " + directory);
             return CommandLine.ExitCode.SOFTWARE;
         }
@@ -160,7 +160,7 @@ public final class Demo implements Callable<Integer> {
         ScenarioReport.printFootnote(out);
         if (peer) {
             out.println(
-                    "What does not hold here is the comparison: './mainstay demo' checks the same of Mainstay.");
+                    "Failed checks are part of the comparison: './mainstay demo' runs the same checks against Mainstay.");
         } else if (!reports.stream().allMatch(ScenarioReport::allPassed)) {
             out.println("Not every check held. Logs: " + directory);
             return CommandLine.ExitCode.SOFTWARE;
@@ -200,6 +200,6 @@ public final class Demo implements Callable<Integer> {
         if (classpath != null) {
             return () -> RegistryUnderTest.SingleNode.start(java, flags, classpath, directory);
         }
-        throw new IllegalStateException("no registry to start");
+        throw new IllegalStateException("No registry to start");
     }
 }

@@ -70,7 +70,7 @@ final class DemoScenario implements AutoCloseable {
         double from = progress.seconds();
         RegistryUnderTest registry = start.get();
         progress.note(
-                "%s answers after %.1f s: %s"
+                "%s is up after %.1f s: %s"
                         .formatted(
                                 registry.name(), progress.seconds() - from, registry.consoleUrl()));
         ShopServices shop = new ShopServices(library, registry, directory);
@@ -87,7 +87,7 @@ final class DemoScenario implements AutoCloseable {
         progress.step(
                 (shortRun
                                 ? "starting order, notification, payment and inventory with "
-                                : "starting order, notification, two payments and two inventories with ")
+                                : "starting order, notification, two payment and two inventory instances with ")
                         + shop.library().displayName());
         double from = progress.seconds();
         List<DemoServiceProcess> services =
@@ -98,22 +98,22 @@ final class DemoScenario implements AutoCloseable {
         for (DemoServiceProcess client : services) {
             awaitSeen(client, ids(services));
         }
-        progress.note("each sees all of them after %.1f s".formatted(progress.seconds() - from));
+        progress.note("all instances discovered each other after %.1f s".formatted(progress.seconds() - from));
         return services.getLast();
     }
 
     private OrderLoadGenerator startOrders() {
         progress.step(
                 hasQueues()
-                        ? "sending orders: order calls inventory by name and sends the order to a queue;"
-                                + " payment takes it from there and tells notification"
+                        ? "sending orders: order calls inventory by name and publishes to a queue;"
+                                + " payment consumes it and publishes to notification"
                         : "sending orders: order calls inventory, payment and notification by name");
         OrderLoadGenerator orders = new OrderLoadGenerator(shop.running().getFirst().url());
         Conditions.await("the first orders", timeout, () -> orders.acceptedCount() >= FIRST_ORDERS);
         report.addCheck(
-                "the first orders went through",
+                "the first orders succeeded",
                 orders.failures(0, Long.MAX_VALUE).isEmpty(),
-                orders.sent() + " sent, " + orders.acceptedCount() + " done");
+                orders.sent() + " sent, " + orders.acceptedCount() + " succeeded");
         return orders;
     }
 
@@ -135,7 +135,7 @@ final class DemoScenario implements AutoCloseable {
     }
 
     private DemoServiceProcess addInstance() throws IOException, InterruptedException {
-        progress.step("adding a third inventory");
+        progress.step("adding a third inventory instance");
         long fromMs = System.currentTimeMillis();
         DemoServiceProcess added = shop.launch(SCALED);
         // The start of a JVM is nobody's delay: the clock runs from the registration.
@@ -148,13 +148,13 @@ final class DemoScenario implements AutoCloseable {
                     client.id(),
                     Math.max(0, awaitSighting(client, added, true, fromMs) - registeredMs));
         }
-        recordChange("a new instance", 0, seen, fromMs, "18 s");
+        recordChange("instance added", 0, seen, fromMs, "18 s");
         checkNoFailures("no order failed while an instance was added", fromMs);
         return added;
     }
 
     private void drainInstance(DemoServiceProcess leaving) throws IOException, InterruptedException {
-        progress.step("draining " + leaving.id() + ": out of service, then an ordinary end");
+        progress.step("draining " + leaving.id() + ": out of service, then a graceful shutdown");
         long fromMs = System.currentTimeMillis();
         registry.overrideStatus(SCALED, leaving.id(), "OUT_OF_SERVICE");
         long registryMs = awaitRegistry(leaving, false) - fromMs;
@@ -163,8 +163,8 @@ final class DemoScenario implements AutoCloseable {
             seen.put(client.id(), awaitSighting(client, leaving, false, fromMs) - fromMs);
         }
         leaving.process().terminate();
-        recordChange("an instance drained", registryMs, seen, fromMs, "30 s");
-        checkNoFailures("no order failed while an instance was drained and ended", fromMs);
+        recordChange("instance drained", registryMs, seen, fromMs, "30 s");
+        checkNoFailures("no order failed while an instance was drained and stopped", fromMs);
     }
 
     private void killInstance(DemoServiceProcess victim) throws IOException, InterruptedException {
@@ -178,13 +178,13 @@ final class DemoScenario implements AutoCloseable {
         }
         long propagatedAtMs = fromMs + seen.values().stream().mapToLong(Long::longValue).max().orElse(0);
         long orders = load.sent();
-        Conditions.await("orders after it", timeout, () -> load.sent() > orders + 5);
-        recordChange("an instance killed", registryMs, seen, fromMs, "57 s, 488 orders failed");
+        Conditions.await("orders after the kill", timeout, () -> load.sent() > orders + 5);
+        recordChange("instance killed", registryMs, seen, fromMs, "57 s, 488 orders failed");
         report.addCheck(
-                "no order failed once the clients had seen the dead instance go",
+                "no order failed after the clients had dropped the dead instance",
                 load.failures(propagatedAtMs, Long.MAX_VALUE).isEmpty(),
                 load.failures(fromMs, propagatedAtMs).size()
-                        + " failed before: the shop does not call again");
+                        + " failed before that, because the shop does not retry");
     }
 
     private void killConsumer() throws IOException, InterruptedException {
@@ -193,7 +193,7 @@ final class DemoScenario implements AutoCloseable {
                         .filter(service -> service.id().startsWith(CONSUMER))
                         .findFirst()
                         .orElseThrow();
-        progress.step("SIGKILL to " + victim.id() + " with orders in its hands");
+        progress.step("SIGKILL to " + victim.id() + " while it has unacked orders");
         long fromMs = System.currentTimeMillis();
         load.sendBurst(BURST_SIZE);
         Set<Long> accepted = load.accepted();
@@ -207,14 +207,14 @@ final class DemoScenario implements AutoCloseable {
             seen.put(client.id(), awaitSighting(client, victim, false, fromMs) - killedMs);
         }
         Conditions.await(
-                "the other payment to pay them",
+                "the other payment instance to pay the orders",
                 timeout,
                 () -> shop.ledger().recordedOrders("paid").containsAll(accepted));
-        recordChange("a payment killed", registryMs, seen, fromMs, "-");
+        recordChange("consumer killed", registryMs, seen, fromMs, "-");
         progress.note(
-                "%d orders were open, %d of them in its hands: the other one has paid all"
+                "%d orders were unpaid, %d of them unacked on the killed instance; the other instance paid all of them"
                         .formatted(unpaid.size(), shop.ledger().recordedOrders("redelivered").size()));
-        checkNoFailures("no order failed while a payment was killed", fromMs);
+        checkNoFailures("no order failed while a payment instance was killed", fromMs);
     }
 
     private void killRegistry() throws IOException, InterruptedException {
@@ -222,8 +222,8 @@ final class DemoScenario implements AutoCloseable {
         progress.step(
                 "SIGKILL to the "
                         + (clustered
-                                ? "node that all clients talk to"
-                                : hasQueues() ? "node: registry and queues at once" : "registry"));
+                                ? "node that all clients are connected to"
+                                : hasQueues() ? "node, which hosts both the registry and the queues" : "registry"));
         Set<String> before = registeredInstances(registry.eurekaUrl());
         long fromMs = System.currentTimeMillis();
         registry.kill();
@@ -236,19 +236,19 @@ final class DemoScenario implements AutoCloseable {
         Set<String> first = registeredInstances(registry.eurekaUrl());
         progress.note(
                 clustered
-                        ? "the others take changes of every service after %d ms".formatted(recoveryMs)
-                        : "it answers after %d ms".formatted(recoveryMs));
+                        ? "the other nodes accept writes for every service after %d ms".formatted(recoveryMs)
+                        : "it responds again after %d ms".formatted(recoveryMs));
         report.addCheck(
                 clustered
-                        ? "the other nodes knew every instance after the kill"
-                        : "the registry knew every instance in its first answer after the kill",
+                        ? "the other nodes listed every instance after the kill"
+                        : "the registry listed every instance in its first response after the kill",
                 first.equals(before),
                 first.size() + " of " + before.size());
         // Two leases later every client has fetched again, and a lease that was lost would have
         // ended.
         long orders = load.sent();
         Conditions.await(
-                "two leases to pass",
+                "two lease periods to pass",
                 timeout,
                 () -> System.currentTimeMillis() > fromMs + recoveryMs + 6_000 && load.sent() > orders);
         if (clustered) {
@@ -263,21 +263,21 @@ final class DemoScenario implements AutoCloseable {
             }
         }
         report.addCheck(
-                "no client lost an instance because of it",
+                "no client lost an instance because of the kill",
                 lost.isEmpty(),
                 lost.isEmpty() ? "none was lost" : String.join(", ", lost));
         Set<String> now = registeredInstances(registry.eurekaUrl());
         report.addCheck(
-                "every lease was renewed after it",
+                "every lease was renewed after the kill",
                 now.equals(before),
                 now.size() + " of " + before.size());
         recordChange(
-                hasQueues() ? "the node killed" : "the registry killed",
+                hasQueues() ? "node killed" : "registry killed",
                 recoveryMs,
                 Map.of(),
                 fromMs,
-                "forgot all four, 109 failed");
-        checkNoFailures("no order failed while the registry was away", fromMs);
+                "lost all four, 109 failed");
+        checkNoFailures("no order failed while the registry was down", fromMs);
     }
 
     /// Each service may have been led by the node that is gone. An override that says what is so already changes nothing for anybody.
@@ -285,7 +285,7 @@ final class DemoScenario implements AutoCloseable {
         for (DemoServiceProcess service : shop.running()) {
             String name = service.id().substring(0, service.id().indexOf(':'));
             Conditions.await(
-                    "a change of " + name,
+                    "a write to service " + name,
                     timeout,
                     () -> {
                         registry.overrideStatus(name, service.id(), "UP");
@@ -298,28 +298,28 @@ final class DemoScenario implements AutoCloseable {
         long fromMs = System.currentTimeMillis();
         registry.restart();
         progress.note(
-                "the node is back after %d ms".formatted(System.currentTimeMillis() - fromMs));
+                "the node restarted after %d ms".formatted(System.currentTimeMillis() - fromMs));
         Set<String> first = registeredInstances(registry.restartedUrl());
         report.addCheck(
-                "the node knew every instance in its first answer after its return",
+                "the node listed every instance in its first response after its restart",
                 first.equals(before),
                 first.size() + " of " + before.size());
     }
 
     /// No more orders come, and those that are there go their way to the end.
     private void auditOrders() throws IOException {
-        progress.step("counting");
+        progress.step("accounting for every order");
         load.close();
         Set<Long> accepted = load.accepted();
         if (!hasQueues()) {
-            report.setOrderSummary(load.sent() + " sent, " + accepted.size() + " done");
+            report.setOrderSummary(load.sent() + " sent, " + accepted.size() + " succeeded");
             return;
         }
         OrderLedger ledger = shop.ledger();
         boolean completed = true;
         try {
             Conditions.await(
-                    "the last order to be paid and told of",
+                    "the last order to be paid and notified",
                     timeout,
                     () ->
                             ledger.recordedOrders("notified").containsAll(accepted)
@@ -330,19 +330,19 @@ final class DemoScenario implements AutoCloseable {
         Set<Long> paid = ledger.recordedOrders("paid");
         Set<Long> notified = ledger.recordedOrders("notified");
         report.setOrderSummary(
-                "%d sent, %d taken, %d paid, %d notified"
+                "%d sent, %d accepted, %d paid, %d notified"
                         .formatted(load.sent(), accepted.size(), paid.size(), notified.size()));
         report.addCheck(
-                "every order that was taken is paid, once",
+                "every accepted order was paid exactly once",
                 paid.containsAll(accepted),
-                "%d of %d; %d were delivered again after the kills, %d of them recognised as paid"
+                "%d of %d; %d were redelivered after the kills, %d of them already paid"
                         .formatted(
                                 accepted.stream().filter(paid::contains).count(),
                                 accepted.size(),
                                 ledger.recordedOrders("redelivered").size(),
                                 ledger.recordedOrders("recognised").size()));
         report.addCheck(
-                "every paid order is notified",
+                "every paid order was notified",
                 completed && notified.equals(paid),
                 notified.size() + " of " + paid.size());
     }
@@ -384,7 +384,7 @@ final class DemoScenario implements AutoCloseable {
     private long awaitSighting(
             DemoServiceProcess client, DemoServiceProcess service, boolean present, long fromMs) {
         return Conditions.awaitValue(
-                client.id() + " to see " + service.id() + (present ? " come" : " go"),
+                client.id() + " to see " + service.id() + (present ? " appear" : " disappear"),
                 timeout,
                 () -> {
                     for (DemoServiceProcess.DiscoveryEvent sighting : client.discoveryEvents()) {
@@ -431,7 +431,7 @@ final class DemoScenario implements AutoCloseable {
                     "  %-22s %s/sightings   pid %d%n",
                     service.id(), service.url(), service.process().pid());
         }
-        out.println("Orders go on. Ctrl-C ends everything.");
+        out.println("Orders keep running. Press Ctrl-C to stop everything.");
         out.flush();
     }
 

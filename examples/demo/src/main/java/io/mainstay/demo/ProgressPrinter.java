@@ -78,7 +78,7 @@ public final class ProgressPrinter implements AutoCloseable {
                                 CLEAR_LINE, INDENT, status.get(), seconds() - lastPrintedSeconds);
                         out.flush();
                     } else if (seconds() - lastPrintedSeconds > QUIET_SECONDS) {
-                        printLine("%s%s ... still at it, %.0f s".formatted(INDENT, status.get(), seconds()));
+                        printLine("%s%s ... still running, %.0f s".formatted(INDENT, status.get(), seconds()));
                     }
                 }
             }

@@ -29,7 +29,7 @@ interface RegistryUnderTest extends AutoCloseable {
 
     /// Of the streaming protocol, `host:port`, with commas.
     default String streamingAddresses() {
-        throw new IllegalStateException(name() + " does not stream");
+        throw new IllegalStateException(name() + " does not support the streaming protocol");
     }
 
     /// For people: where to look at it.

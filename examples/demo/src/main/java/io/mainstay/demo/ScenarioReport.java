@@ -41,7 +41,7 @@ final class ScenarioReport {
 
     void print(PrintStream out, String registry) {
         String line = "  %-24s %12s %13s %14s   %s%n";
-        out.printf("%nSeen in this run by %s and its clients with %s:%n", registry, libraryName);
+        out.printf("%nPropagation times in this run, for %s and its clients with %s:%n", registry, libraryName);
         out.printf(line, "change", "registry", "last client", "orders failed", "stock Eureka (*)");
         for (ChangeTiming change : changes) {
             out.printf(
@@ -66,10 +66,10 @@ final class ScenarioReport {
         out.println(
                 """
 
-                (*) Until the last client saw it and orders that failed, on a Spring Eureka server with its defaults and clients of the
-                    stock Eureka starter (fetch 1 s, renewal 1 s, lease 3 s, as here): measured by './mainstay demo --peer' and
-                    './mainstay bench registry', not in this run. With the clients' own defaults up to 30 s come on top.
-                    A new instance is timed from its registration, everything else from the act.
+                (*) Time until the last client saw the change, and failed orders, on a Spring Eureka server with default settings
+                    and the stock Eureka starter (fetch 1 s, renewal 1 s, lease 3 s, as here). Measured by './mainstay demo --peer'
+                    and './mainstay bench registry', not in this run. The clients' default settings add up to 30 s.
+                    A new instance is timed from its registration, every other change from the action that caused it.
                 """);
     }
 }

@@ -58,11 +58,11 @@ class CorruptBodyTest {
                                     .lines()
                                     .anyMatch(
                                             line ->
-                                                    line.contains("queue '" + QUEUE + "'")
+                                                    line.contains("Queue '" + QUEUE + "'")
                                                             && line.contains(
                                                                     damaged.getFileName()
                                                                             .toString())
-                                                            && line.contains("damaged at bytes")));
+                                                            && line.contains("corrupt at bytes")));
         }
     }
 

@@ -285,7 +285,7 @@ class TracesTest {
         }
         RecordingConsumer inbox = RecordingConsumer.on(channel, queue, true, Map.of());
         inbox.nextTexts(15_000);
-        Conditions.await("the node to say it", AmqpTestContext.TIMEOUT, () -> log().contains("takes no traces"));
+        Conditions.await("the node to say it", AmqpTestContext.TIMEOUT, () -> log().contains("Cannot export spans"));
         Conditions.await(
                 "the lost ones to be counted",
                 AmqpTestContext.TIMEOUT,
@@ -300,8 +300,8 @@ class TracesTest {
                     return collector.spans().isEmpty() ? null : collector;
                 });
         Conditions.await(
-                "the node to say it", AmqpTestContext.TIMEOUT, () -> log().contains("takes traces again"));
-        assertThat(log()).containsOnlyOnce("takes no traces");
+                "the node to say it", AmqpTestContext.TIMEOUT, () -> log().contains("accepts spans again"));
+        assertThat(log()).containsOnlyOnce("Cannot export spans");
         assertThat(metric("mainstay_traces_sent_total")).isPositive();
     }
 

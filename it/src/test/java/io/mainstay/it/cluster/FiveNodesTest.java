@@ -42,7 +42,7 @@ class FiveNodesTest {
             NodeProcess three = cluster.nodes().get(2);
             NodeProcess four = cluster.join("four");
             NodeProcess five = cluster.join("five");
-            awaitStatus(one, "or two of which one has no copies of queues.");
+            awaitStatus(one, "or two if one of them has no data replicas.");
             try (RollingDeploymentLoad load = new RollingDeploymentLoad("SHOP", List.of(one, three, four));
                     CheckedQueue queue =
                             new CheckedQueue(
@@ -54,7 +54,7 @@ class FiveNodesTest {
                 awaitStatus(four, "No node may be lost at this moment: ");
                 two.restart();
                 five.restart();
-                awaitStatus(four, "or two of which one has no copies of queues.");
+                awaitStatus(four, "or two if one of them has no data replicas.");
                 queue.stopAndDrain();
                 assertThat(queue.violations).isEmpty();
                 assertThat(load.violations()).isEmpty();

@@ -92,8 +92,8 @@ class ImpairedNodeTest {
                     .isEmpty();
         }
         assertThat(cluster.nodes().getFirst().process().log())
-                .contains("two votes in raft group")
-                .doesNotContainPattern("node \\d votes");
+                .contains("two is now a voter in raft group")
+                .doesNotContainPattern("node \\d is (now|no longer) a voter");
     }
 
     private static void assertDelayedMessagesAreCountedEverywhere(ThreeNodeCluster cluster)

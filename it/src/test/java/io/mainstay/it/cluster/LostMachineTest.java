@@ -47,7 +47,7 @@ class LostMachineTest {
             try (RollingDeploymentLoad load = new RollingDeploymentLoad("SHOP", List.of(one, two))) {
                 cluster.nodes().get(2).kill();
                 assertThat(runCli(one, "cluster", "replace", "three", "--dry-run").out())
-                        .contains("A new machine joins", "Should it start again");
+                        .contains("A new machine joins", "If it restarts, it exits");
                 CliRunner.Result replaced =
                         runCli(one, "cluster", "replace", "three", "--yes", "--no-wait");
                 assertThat(replaced.exitCode()).as(replaced.toString()).isZero();
@@ -61,7 +61,7 @@ class LostMachineTest {
                 CliRunner.Result removed = runCli(one, "cluster", "remove", "two", "--yes");
                 assertThat(removed.exitCode()).as(removed.toString()).isZero();
                 Conditions.await("the end of its process", TIMEOUT, () -> !two.process().isAlive());
-                assertThat(two.process().log()).contains("was taken out of its cluster");
+                assertThat(two.process().log()).contains("was removed from its cluster");
                 assertThatThrownBy(two::restart).hasMessageContaining("--discard");
 
                 NodeProcess again = cluster.join("two", "--discard");

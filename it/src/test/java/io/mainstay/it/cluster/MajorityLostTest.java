@@ -86,7 +86,7 @@ class MajorityLostTest {
 
             assertThat(run("cluster", "recover", "--data", data("two")).out())
                     .contains(
-                            "knew 2 other nodes", "that have no copy here", "Nothing was changed");
+                            "knew 2 other nodes", "that have no replica on this node", "Nothing was changed");
             CliRunner.Result recovered = run("cluster", "recover", "--data", data("two"), "--yes");
             assertThat(recovered.exitCode()).as(recovered.toString()).isZero();
             two.restart();
@@ -143,7 +143,7 @@ class MajorityLostTest {
                                                 task -> Thread.ofPlatform().start(task)))
                         .toList();
         for (CompletableFuture<String> start : starts) {
-            assertThat(start.join()).contains("was taken out of its cluster");
+            assertThat(start.join()).contains("was removed from its cluster");
         }
     }
 
@@ -166,7 +166,7 @@ class MajorityLostTest {
         try (NodeProcess copy = NodeProcess.start(directory.resolve("copy"))) {
             awaitRegistered(copy, registered);
             assertThat(TestHttp.get(copy.httpUrl() + "/api/v1/cluster").body())
-                    .contains("One node: what it has is lost with its machine");
+                    .contains("One node: its data is lost if its machine fails");
         }
     }
 }

@@ -48,7 +48,7 @@ class NodesPageTest {
             browser.awaitText(".told", " stays.");
 
             browser.clickByLabel("Remove three");
-            browser.awaitText("dialog li", "Its process ends");
+            browser.awaitText("dialog li", "Its process exits");
             browser.click("Remove");
             browser.awaitText(".told", " is none of the cluster any more.");
             browser.awaitNoText(".nodes .name", "three");

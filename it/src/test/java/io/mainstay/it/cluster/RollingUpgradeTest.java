@@ -102,7 +102,7 @@ class RollingUpgradeTest {
                                     PER_SECOND)) {
                 replace(cluster, queue, nodes.getLast(), later);
                 assertThat(runCli(nodes.getLast(), "cluster", "finalize").err())
-                        .contains("Upgrade these first");
+                        .contains("Upgrade these nodes first");
                 replace(cluster, queue, nodes.getLast(), earlier);
                 for (NodeProcess node : nodes) {
                     replace(cluster, queue, node, later);

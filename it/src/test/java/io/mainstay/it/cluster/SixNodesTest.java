@@ -58,8 +58,8 @@ class SixNodesTest {
         awaitHealthy();
 
         assertThat(nodesWithReplicas()).containsExactly("n1", "n3", "n4");
-        assertThat(nodes.get(4).process().log()).doesNotContain("starts anew");
-        assertThat(nodes.get(5).process().log()).doesNotContain("starts anew");
+        assertThat(nodes.get(4).process().log()).doesNotContain("restarting this node");
+        assertThat(nodes.get(5).process().log()).doesNotContain("restarting this node");
     }
 
     private void awaitHealthy() {

@@ -49,11 +49,11 @@ class SpareNodeTest {
                         .contains("four takes its place");
                 runCli(one, "cluster", "replace", "two", "--yes");
                 Conditions.await("the end of its process", TIMEOUT, () -> !two.process().isAlive());
-                assertThat(four.process().log()).contains("this one starts anew");
+                assertThat(four.process().log()).contains("restarting this node");
                 cluster.awaitVoters();
                 cluster.awaitHealth();
                 assertThat(runCli(one, "cluster", "rebalance", "--dry-run").out())
-                        .containsAnyOf("WILL BE LED BY", "about the same");
+                        .containsAnyOf("NEW LEADER", "already balanced");
                 runCli(three, "cluster", "rebalance");
                 runCli(three, "cluster", "drain", "one");
                 queue.stopAndDrain();
@@ -72,10 +72,10 @@ class SpareNodeTest {
             String[] move = {"cluster", "move-copies", "one", "--to", "four"};
             try (CheckedQueue queue =
                     new CheckedQueue("orders", two.amqpPort(), three.amqpPort(), PER_SECOND)) {
-                assertThat(runCli(two, with(move, "--dry-run")).out()).contains("four starts anew");
+                assertThat(runCli(two, with(move, "--dry-run")).out()).contains("four restarts");
                 runCli(two, with(move, "--yes", "--no-wait"));
-                awaitLog(four, "this one starts anew, and gets them");
-                awaitLog(one, "this one starts anew, without them");
+                awaitLog(four, "restarting this node to acquire them");
+                awaitLog(one, "restarting this node without them");
                 awaitMoved(two);
                 assertThat(runCli(two, "cluster", "move-copies", "--dry-run").out())
                         .containsPattern("one +no ")
@@ -108,7 +108,7 @@ class SpareNodeTest {
                                 .start(Map.of("MAINSTAY_SERVER", two.httpUrl()), null, move);
                 awaitHalfWay(two);
                 runCli(two, "cluster", "move-copies", "one", "--undo");
-                assertThat(waiting.await().err()).contains("the copies of one stay there");
+                assertThat(waiting.await().err()).contains("one keeps its replicas");
                 awaitMoving(two, "\"moving\":\"\"");
                 cluster.awaitHealth();
 

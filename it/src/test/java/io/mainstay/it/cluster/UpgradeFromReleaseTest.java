@@ -57,7 +57,7 @@ class UpgradeFromReleaseTest {
                 workloads.forEach(Workload::awaitProgress);
 
                 restart(cluster, queue, workloads, 2, present);
-                assertThat(finalizeAt(nodes.getLast()).err()).contains("Upgrade these first");
+                assertThat(finalizeAt(nodes.getLast()).err()).contains("Upgrade these nodes first");
                 restart(cluster, queue, workloads, 2, released);
                 for (int node = 0; node < nodes.size(); node++) {
                     restart(cluster, queue, workloads, node, present);

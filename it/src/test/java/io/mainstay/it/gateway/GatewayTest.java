@@ -107,7 +107,7 @@ class GatewayTest {
 
             String imports = node.httpUrl() + "/api/v1/gateway/import?file=gw.yml";
             assertThat(post(imports, ROUTES.replace("StripPrefix=1", "StripPrefx=1")).body())
-                    .contains("gw.yml:9: route 'orders': there is no filter 'StripPrefx'");
+                    .contains("gw.yml:9: route 'orders': unknown filter 'StripPrefx'");
             assertThat(post(imports + "&set=NAME=shop", ROUTES).status()).isEqualTo(200);
             assertThat(TestHttp.get(url).status()).isEqualTo(503);
 

@@ -60,11 +60,11 @@ class CorruptRecordTest {
                             return got.size() >= CORRUPTED
                                     && node.process()
                                             .log()
-                                            .contains(damaged.getFileName() + " is damaged");
+                                            .contains(damaged.getFileName() + " is corrupt");
                         });
                 assertThat(got).isEqualTo(texts(CORRUPTED));
                 assertThat(node.process().log())
-                        .contains("partition 0 of topic worn cannot be read");
+                        .contains("Cannot read partition 0 of topic 'worn'");
 
                 overwriteLastByte('x');
                 Conditions.await(

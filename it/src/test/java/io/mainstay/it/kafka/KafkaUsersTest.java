@@ -94,14 +94,14 @@ class KafkaUsersTest {
                     .hasCauseInstanceOf(ClusterAuthorizationException.class);
             assertThatThrownBy(() -> topics(client(node, "shop", "wrong")))
                     .hasCauseInstanceOf(SaslAuthenticationException.class)
-                    .hasMessageContaining("the user or the password is wrong");
+                    .hasMessageContaining("Invalid username or password");
             assertThatThrownBy(() -> topics(client(node, "rabbit", "a long secret")))
                     .hasCauseInstanceOf(SaslAuthenticationException.class);
             assertThat(topics(client(node, "here", "a long secret"))).contains("orders");
             assertThatThrownBy(() -> topics(client(node, "there", "a long secret")))
                     .hasCauseInstanceOf(SaslAuthenticationException.class)
                     .hasMessageContaining(
-                            "bound to [blue], and topics are in the namespace default");
+                            "restricted to [blue], but topics are in namespace 'default'");
         }
     }
 

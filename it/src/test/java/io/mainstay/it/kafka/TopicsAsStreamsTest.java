@@ -246,6 +246,6 @@ class TopicsAsStreamsTest {
     @Test
     void aStreamHasTheNameOfItsTopic() {
         assertThatThrownBy(() -> stream("mine", "orders"))
-                .hasStackTraceContaining("a stream has the name of its topic, 'orders'");
+                .hasStackTraceContaining("the stream must be named after its topic, 'orders'");
     }
 }

@@ -142,7 +142,7 @@ class DtmProtocolsTest {
     @Test
     void abortCanWaitForTheRollback() throws Exception {
         shop.respond("/cancel", 425);
-        assertThat(abort("undone-1")).contains("ONGOING", "it goes on");
+        assertThat(abort("undone-1")).contains("ONGOING", "still in progress");
         shop.respond("/cancel", 200);
         assertThat(abort("undone-2")).contains("SUCCESS");
         assertThat(get("query?gid=undone-2")).contains("\"status\":\"failed\"");
@@ -183,7 +183,7 @@ class DtmProtocolsTest {
         assertThat(post("json-rpc", "{")).contains("-32700");
         assertThat(post("json-rpc", "{\"id\":1}")).contains("-32600", "\"id\":1");
         assertThat(post("json-rpc", "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"fly\"}"))
-                .contains("-32601", "there is no method 'fly'");
+                .contains("-32601", "Unknown method 'fly'");
         assertThat(post("json-rpc", "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"newGid\"}"))
                 .contains("\"result\":{", "\"gid\":\"");
     }
@@ -226,7 +226,7 @@ class DtmProtocolsTest {
         assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Fly", new byte[0]))
                 .hasMessageContaining("UNIMPLEMENTED");
         assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Submit", new byte[] {10, 5, 'x'}))
-                .hasMessageContaining("the message ends early");
+                .hasMessageContaining("protobuf message is truncated");
     }
 
     private static byte[] topic(String name, String address) {
@@ -268,7 +268,7 @@ class DtmProtocolsTest {
         assertThat(stock.callsOf("paid-2").getFirst().message()).isEqualTo("7 apples");
         assertThat(shop.callsOf("paid-2").getFirst().body()).isEqualTo("7 apples");
         assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Submit", paid("paid-3", binary)))
-                .hasMessageContaining("takes no bytes");
+                .hasMessageContaining("does not accept binary payloads");
 
         assertThat(get("unsubscribe?topic=paid&url=" + address)).contains("SUCCESS");
         assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Unsubscribe", topic("paid", address)))

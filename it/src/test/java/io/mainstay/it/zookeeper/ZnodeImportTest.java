@@ -360,7 +360,7 @@ class ZnodeImportTest {
         }
         assertThat(running.get().exitCode()).isNotZero();
         // A record that is being written may look corrupt.
-        assertThat(running.get().err()).containsAnyOf("changed meanwhile", "cannot read");
+        assertThat(running.get().err()).containsAnyOf("changed during the import", "cannot read");
     }
 
     private static CompletableFuture<File> snapshotInBackground(Source running) {

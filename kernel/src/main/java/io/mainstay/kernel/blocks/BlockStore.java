@@ -43,7 +43,7 @@ public interface BlockStore {
 
         @Override
         public long[] get(long handle) {
-            throw new Check.InvariantViolation("a block is asked for that was never taken");
+            throw new Check.InvariantViolation("block requested from a store that holds no blocks");
         }
 
         @Override

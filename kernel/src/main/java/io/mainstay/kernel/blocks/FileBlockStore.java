@@ -121,7 +121,7 @@ public final class FileBlockStore implements BlockStore {
             mirroredFile(file).write(slot, block, buffer);
         } catch (IOException e) {
             LOG.warn(
-                    "queue index: {} cannot be written; the block stays in memory: {}",
+                    "Cannot write queue index in {}; the block stays in memory: {}",
                     disk.describe(directory),
                     e.toString());
             return 0;

@@ -113,7 +113,7 @@ final class MirroredBlockFile {
         Disk.File found = open[mirror];
         if (found == null) {
             if (deleted) {
-                throw new IOException(disk.describe(name(mirror)) + " is deleted");
+                throw new IOException(disk.describe(name(mirror)) + " has been deleted");
             }
             found = disk.open(name(mirror), false);
             open[mirror] = found;
@@ -169,7 +169,7 @@ final class MirroredBlockFile {
             }
         }
         throw new IllegalStateException(
-                "queue index: %s and %s are both damaged at bytes %d to %d: restore the data directory from a backup"
+                "Queue index files %s and %s are both corrupt at bytes %d to %d: restore the data directory from a backup"
                         .formatted(
                                 disk.describe(name(0)),
                                 disk.describe(name(1)),
@@ -232,14 +232,14 @@ final class MirroredBlockFile {
             file.sync();
             if (logRepair) {
                 LOG.warn(
-                        "queue index: {} was damaged at bytes {} to {} and is written again from its copy; nothing is lost",
+                        "Queue index file {} was corrupt at bytes {} to {} and was repaired from its mirror; no data was lost",
                         name,
                         (long) slot * SLOT_BYTES,
                         (long) (slot + 1) * SLOT_BYTES);
             }
         } catch (IOException e) {
             LOG.warn(
-                    "queue index: {} is damaged at bytes {} to {} and could not be written again from its copy: {}",
+                    "Queue index file {} is corrupt at bytes {} to {} and could not be repaired from its mirror: {}",
                     name,
                     (long) slot * SLOT_BYTES,
                     (long) (slot + 1) * SLOT_BYTES,
@@ -258,7 +258,7 @@ final class MirroredBlockFile {
         for (int mirror = 0; mirror < open.length; mirror++) {
             if (!isComplete(mirror, last)) {
                 LOG.warn(
-                        "queue index: {} is missing or cut off and is written again from its copy",
+                        "Queue index file {} is missing or truncated; rebuilding it from its mirror",
                         disk.describe(name(mirror)));
                 for (int slot : slots) {
                     long[] block = readFrom(mirror, slot) == null ? readFrom(1 - mirror, slot) : null;
@@ -315,7 +315,7 @@ final class MirroredBlockFile {
                     closing.close();
                 } catch (IOException e) {
                     LOG.warn(
-                            "queue index: {} could not be closed: {}",
+                            "Cannot close queue index file {}: {}",
                             disk.describe(name(mirror)),
                             e.toString());
                 }
@@ -336,7 +336,7 @@ final class MirroredBlockFile {
                 disk.delete(name(mirror));
             } catch (IOException e) {
                 LOG.warn(
-                        "queue index: {} could not be deleted and takes space until the node is started again: {}",
+                        "Cannot delete queue index file {}; it uses disk space until the node restarts: {}",
                         disk.describe(name(mirror)),
                         e.toString());
             }

@@ -47,7 +47,7 @@ public record AdvertisedPeerAddress(String host, int port) {
             socket.connect(new InetSocketAddress(remoteSocket.getHostString(), remoteSocket.getPort()));
             return socket.getLocalAddress().getHostAddress();
         } catch (java.io.UncheckedIOException | IllegalArgumentException e) {
-            throw new IOException("nothing leads to " + remote + ": " + e.getMessage(), e);
+            throw new IOException("No route to " + remote + ": " + e.getMessage(), e);
         }
     }
 }

@@ -54,16 +54,16 @@ final class BootstrapEndpoint {
                         : onDiscoveryRequest(in.bytes());
             }
         } catch (RuntimeException e) {
-            return reject("The question cannot be read.");
+            return reject("The request is malformed.");
         }
         JoinHandler handler = joinHandler;
-        return handler == null ? reject("It is starting: ask again.") : handler.onJoinRequest(request);
+        return handler == null ? reject("The node is starting: try again.") : handler.onJoinRequest(request);
     }
 
     private CompletionStage<ByteBuffer> onDiscoveryRequest(byte[] nonce) {
         SeedNodes seeds = seedNodes;
         return seeds == null
-                ? reject("It has no cluster.secret.")
+                ? reject("The node has no cluster.secret configured.")
                 : CompletableFuture.completedFuture(
                         new SeedStatus(state, cluster, seeds.addresses())
                                 .encodeResponse(seeds.secret(), nonce, fingerprint));

@@ -92,13 +92,13 @@ final class CaRotation {
             byte[] current = members.authority();
             if (current == null) {
                 throw new IOException(
-                        "There is no authority yet: it is made with the first invitation.");
+                        "The cluster has no CA yet: it is created with the first invitation.");
             }
             if (members.commonLevel() < FormatLevel.AUTHORITIES) {
                 throw new IOException(
-                        "A node runs an earlier release, which does not know how: upgrade all of them first.");
+                        "A node runs an earlier release that does not support CA rotation: upgrade all nodes first.");
             }
-            awaitAllNodes(response -> true, "does not answer: start it, or take it out of the cluster");
+            awaitAllNodes(response -> true, "does not respond: start it, or remove it from the cluster");
             byte[] other = members.otherAuthority();
             byte[] next = other == null || isNewer(current, other) ? null : other;
             if (other == null) {
@@ -107,17 +107,17 @@ final class CaRotation {
             }
             if (next != null) {
                 String name = fingerprintOf(next);
-                awaitAllNodes(response -> response.contains(name), "has not heard of the new authority");
+                awaitAllNodes(response -> response.contains(name), "does not trust the new CA yet");
                 submit(next, current);
             }
             byte[] issuing = next == null ? current : next;
             String name = fingerprintOf(issuing);
             awaitAllNodes(
                     response -> response.getFirst().equals(name),
-                    "has no certificate of the new authority");
+                    "has no certificate from the new CA yet");
             submit(issuing, null);
         } catch (GeneralSecurityException e) {
-            throw new IOException("No authority could be made: " + e.getMessage(), e);
+            throw new IOException("Cannot create a CA: " + e.getMessage(), e);
         }
     }
 
@@ -142,7 +142,7 @@ final class CaRotation {
                 throw new IOException(reason);
             }
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("The cluster did not take the change: " + e, e);
+            throw new IOException("The cluster did not commit the CA change: " + e, e);
         }
     }
 
@@ -167,7 +167,7 @@ final class CaRotation {
             TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
         }
         throw new IOException(
-                "Node %s %s. Ask again then: it goes on where it ended."
+                "Node %s %s. Then retry: the rotation resumes where it stopped."
                         .formatted(remaining.iterator().next(), failureReason));
     }
 

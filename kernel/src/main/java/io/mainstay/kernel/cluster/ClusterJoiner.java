@@ -67,7 +67,7 @@ final class ClusterJoiner {
                     response.services());
         } catch (IOException | GeneralSecurityException e) {
             throw new IOException(
-                    "this node could not join the cluster at %s: %s"
+                    "This node could not join the cluster at %s: %s"
                             .formatted(to.address(), e.getMessage()),
                     e);
         }

@@ -129,11 +129,11 @@ public final class ClusterManager implements AutoCloseable {
         }
         if (bootstrapped == null && ClusterJoiner.isPending(platform)) {
             throw new IOException(
-                    "this data directory was about to join a cluster: start it again with --join and --token, or empty it");
+                    "This data directory has an unfinished cluster join: restart with --join and --token, or empty the directory");
         }
         if (to != null && ClusterDirectory.hasOwnCluster(platform)) {
             throw new IOException(
-                    "this data directory holds a cluster of its own, with its users, services and queues, which cannot go into another one: start the node"
+                    "This data directory holds its own cluster, whose users, services and queues cannot be merged into another one: start the node"
                             + " without --join, or with an empty directory (--data)");
         }
         bootstrapEndpoint.setState(SeedStatus.State.STARTING, "");
@@ -153,7 +153,7 @@ public final class ClusterManager implements AutoCloseable {
         if (new SeedDiscovery(seeds)
                 .discoverAndJoin(to -> joined.set(join(to, seeds.own(), base, replicas)))) {
             bootstrapEndpoint.setState(SeedStatus.State.STARTING, "");
-            return Check.present(joined.get(), "nothing was joined");
+            return Check.present(joined.get(), "no join result");
         }
         bootstrapEndpoint.setState(SeedStatus.State.STARTING, "");
         addressBook = new PeerAddressBook(seeds.own(), Map.of());
@@ -178,7 +178,7 @@ public final class ClusterManager implements AutoCloseable {
         RaftGroupsConfig joined = ClusterJoiner.join(platform, to, name, own, release, base, replicas);
         addressBook = PeerAddressBook.read(platform.disk());
         keys.load();
-        Check.that(keys.hasKeys(), "a node that joined has no keys");
+        Check.that(keys.hasKeys(), "no keys after joining");
         return joined;
     }
 
@@ -241,7 +241,7 @@ public final class ClusterManager implements AutoCloseable {
     /// Whether at most `max` of the members that may have copies of queues have a number up to that
     /// of this node, which may, too.
     public boolean isAmongFirstDataNodes(int max) {
-        int self = Check.present(groups, "the groups are not open").nodeId();
+        int self = Check.present(groups, "raft groups are not open").nodeId();
         int rank = VoterPlan.dataNodeCandidates(machine.members().byNode().values()).indexOf(self);
         return machine.members().byNode().isEmpty() || rank >= 0 && rank < max;
     }
@@ -295,7 +295,7 @@ public final class ClusterManager implements AutoCloseable {
         if (!bind.equals(listening)) {
             link.listen(bind);
             listening = bind;
-            LOG.info("other nodes reach this one at {}", own);
+            LOG.info("Listening for other nodes at {}", own);
         }
     }
 
@@ -304,7 +304,7 @@ public final class ClusterManager implements AutoCloseable {
     ///
     /// @param listeners where clients are served, `host:port` by the head's name
     public synchronized void onStarted(Map<String, String> listeners) {
-        RaftGroups opened = Check.present(groups, "the groups are not open");
+        RaftGroups opened = Check.present(groups, "raft groups are not open");
         clients = new TreeMap<>(listeners);
         commands = new MemberCommandSubmitter(opened.meta());
         machine.addListener(this::onMembersChanged);
@@ -336,7 +336,7 @@ public final class ClusterManager implements AutoCloseable {
                             if (failure == null) {
                                 bootstrapEndpoint.setState(SeedStatus.State.MEMBER, opened.clusterId());
                             } else {
-                                LOG.debug("nobody can be let in yet", failure);
+                                LOG.debug("Cannot accept joins yet", failure);
                                 seedJoinsEnabled.set(false);
                             }
                         });
@@ -352,7 +352,7 @@ public final class ClusterManager implements AutoCloseable {
     }
 
     private CompletableFuture<MemberOutcome> publishOwnMember(String own) {
-        RaftGroups opened = Check.present(groups, "the groups are not open");
+        RaftGroups opened = Check.present(groups, "raft groups are not open");
         ClusterMember known = machine.members().byNode().get(opened.nodeId());
         return commands()
                 .submit(
@@ -385,7 +385,7 @@ public final class ClusterManager implements AutoCloseable {
         ClusterMembers now = machine.members();
         Map<Integer, String> others = new TreeMap<>();
         now.byNode().forEach((id, member) -> others.put(id, member.address()));
-        others.remove(Check.present(groups, "the groups are not open").nodeId());
+        others.remove(Check.present(groups, "raft groups are not open").nodeId());
         PeerAddressBook fresh = new PeerAddressBook(addressBook.own(), others, now.names());
         if (fresh.equals(addressBook)) {
             return;
@@ -395,7 +395,7 @@ public final class ClusterManager implements AutoCloseable {
         try {
             fresh.write(platform.disk());
         } catch (IOException e) {
-            LOG.warn("where the other nodes are could not be written down: {}", e.toString());
+            LOG.warn("Cannot save the addresses of the other nodes: {}", e.toString());
         }
     }
 
@@ -406,12 +406,12 @@ public final class ClusterManager implements AutoCloseable {
     public CompletableFuture<String> invite(String own) {
         if (!peersEnabled) {
             return CompletableFuture.failedFuture(
-                    new IOException("This node is to stay alone: its key peer.enabled is false."));
+                    new IOException("This node cannot invite other nodes: peer.enabled is false."));
         }
         try {
             byte[] secret = Secrets.bytes(JoinToken.SECRET_BYTES);
             String address = prepareOwnAddress(own);
-            RaftGroups opened = Check.present(groups, "the groups are not open");
+            RaftGroups opened = Check.present(groups, "raft groups are not open");
             long expiryMs = opened.meta().timeMs() + TOKEN_TTL.toMillis();
             return ensureCa(opened)
                     .thenCompose(
@@ -438,7 +438,7 @@ public final class ClusterManager implements AutoCloseable {
     private synchronized String prepareOwnAddress(String own) throws IOException {
         if (own.isEmpty() && addressBook.own().isEmpty()) {
             throw new IOException(
-                    "Say at which address the other machines reach this node: --address HOST.");
+                    "Specify the address at which other nodes reach this node: --address HOST.");
         }
         if (!own.isEmpty() && !own.equals(addressBook.own()) && link.peers().isEmpty()) {
             PeerAddressBook fresh = addressBook.withOwn(own);
@@ -466,7 +466,7 @@ public final class ClusterManager implements AutoCloseable {
                                                                     .encode())));
         } catch (GeneralSecurityException e) {
             return CompletableFuture.failedFuture(
-                    new IOException("No certificate could be made: " + e.getMessage(), e));
+                    new IOException("Cannot create a certificate: " + e.getMessage(), e));
         }
         return caStored.thenApplyAsync(
                 ignored -> {
@@ -474,7 +474,7 @@ public final class ClusterManager implements AutoCloseable {
                         ClusterCa ca =
                                 ClusterCa.decode(
                                         Check.present(
-                                                machine.members().authority(), "no authority"));
+                                                machine.members().authority(), "no cluster CA"));
                         keys.ensureCertificate(ca, opened);
                         listen(address());
                         return ca;
@@ -537,7 +537,7 @@ public final class ClusterManager implements AutoCloseable {
 
     /// Gives all nodes certificates of a new authority, while they talk to each other. A failure has a sentence for people; the same again goes on where it ended.
     public CompletableFuture<Void> rotateCa() {
-        RaftGroups opened = Check.present(groups, "the groups are not open");
+        RaftGroups opened = Check.present(groups, "raft groups are not open");
         return new CaRotation(opened, machine, commands(), link.calls(), keys::now)
                 .runOn(this::runAsync);
     }
@@ -553,7 +553,7 @@ public final class ClusterManager implements AutoCloseable {
                                 rotatingCa.set(false);
                                 if (failure != null) {
                                     LOG.warn(
-                                            "the authority of the cluster ends and could not be replaced: {}",
+                                            "The cluster CA expires soon and could not be rotated: {}",
                                             failure.toString());
                                 }
                             });
@@ -564,7 +564,7 @@ public final class ClusterManager implements AutoCloseable {
     ///
     /// @throws IOException with a sentence for people
     public void removeAllOthers() throws IOException {
-        int self = Check.present(groups, "the groups are not open").nodeId();
+        int self = Check.present(groups, "raft groups are not open").nodeId();
         try {
             for (int node : members().byNode().keySet()) {
                 if (node != self) {
@@ -572,7 +572,7 @@ public final class ClusterManager implements AutoCloseable {
                 }
             }
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("the other nodes could not be taken out: " + e, e);
+            throw new IOException("Cannot remove the other nodes from the cluster: " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

@@ -62,7 +62,7 @@ final class JoinHandler {
         try {
             join = JoinRequest.decode(request);
         } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(new IOException("The question cannot be read."));
+            return CompletableFuture.failedFuture(new IOException("The join request is malformed."));
         }
         byte[] token = join.token();
         ClusterMember member = join.member();
@@ -102,7 +102,7 @@ final class JoinHandler {
         for (ClusterMember member : machine.members().byNode().values()) {
             if (member.node() != newMember.node() && member.address().equals(newMember.address())) {
                 LOG.info(
-                        "{} replaces {}, which was at {} before with another data directory",
+                        "Node {} replaces node {}, which was at {} with a different data directory",
                         newMember.name(),
                         member.name(),
                         member.address());
@@ -147,7 +147,7 @@ final class JoinHandler {
         byte[] secret = members.authority();
         try {
             if (secret == null) {
-                throw new GeneralSecurityException("the cluster has no authority");
+                throw new GeneralSecurityException("the cluster has no CA");
             }
             ClusterCa ca = ClusterCa.decode(secret);
             return CompletableFuture.completedFuture(
@@ -164,7 +164,7 @@ final class JoinHandler {
                             .encode());
         } catch (GeneralSecurityException e) {
             return CompletableFuture.failedFuture(
-                    new IOException("No certificate could be made: " + e.getMessage(), e));
+                    new IOException("Cannot create a certificate: " + e.getMessage(), e));
         }
     }
 }

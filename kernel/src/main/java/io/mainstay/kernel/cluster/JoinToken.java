@@ -33,7 +33,7 @@ record JoinToken(byte[] fingerprint, byte[] secret) {
         }
         if (all.length != FINGERPRINT_BYTES + SECRET_BYTES) {
             throw new IllegalArgumentException(
-                    "This is no token: copy the whole word that mainstay cluster invite prints.");
+                    "Invalid join token: copy the whole token that 'mainstay cluster invite' prints.");
         }
         return new JoinToken(
                 Arrays.copyOf(all, FINGERPRINT_BYTES),

@@ -84,7 +84,7 @@ public sealed interface MemberCommand {
             case 4 -> new Leave((int) in.number());
             case 5 -> new InitCa(in.bytes());
             case 6 -> new RotateCa(in.bytes(), in.bytesOrNull());
-            default -> throw new Check.InvariantViolation("member command " + kind);
+            default -> throw new Check.InvariantViolation("unknown member command " + kind);
         };
     }
 }

@@ -29,7 +29,7 @@ final class MemberCommandSubmitter {
                             @Override
                             public MemberOutcome unknown(String message) {
                                 return new MemberOutcome.Rejected(
-                                        "It is not known whether this happened (%s); try again."
+                                        "The outcome of the membership change is unknown (%s); try again."
                                                 .formatted(message));
                             }
                         });

@@ -80,7 +80,7 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
         open.values().removeIf(each -> each.endMs() <= timeMs);
         if (open.size() >= MAX_INVITATIONS) {
             return new MemberOutcome.Rejected(
-                    "There are %d open invitations; they end within an hour."
+                    "Too many open invitations (%d); they expire within an hour."
                             .formatted(open.size()));
         }
         open.put(invite.token(), new Invitation(invite.endMs(), ""));
@@ -92,12 +92,12 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
         Invitation invitation = state.invitations().get(join.token());
         if (invitation == null || invitation.endMs() <= timeMs) {
             return new MemberOutcome.Rejected(
-                    "This token is unknown, or older than an hour: make another one with mainstay cluster invite.");
+                    "The join token is unknown or older than an hour: create a new one with 'mainstay cluster invite'.");
         }
         String directory = join.member().directory();
         if (!invitation.directory().isEmpty() && !invitation.directory().equals(directory)) {
             return new MemberOutcome.Rejected(
-                    "This token was used by another node: make another one with mainstay cluster invite.");
+                    "The join token was used by another node: create a new one with 'mainstay cluster invite'.");
         }
         if (state.findByDirectory(directory) != null) {
             // Its first answer was lost.
@@ -105,7 +105,7 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
         }
         if (!invitation.directory().isEmpty()) {
             return new MemberOutcome.Rejected(
-                    "The node that joined with this token was removed: make another one with mainstay cluster invite.");
+                    "The node that joined with this token was removed: create a new token with 'mainstay cluster invite'.");
         }
         SortedMap<String, Invitation> open = new TreeMap<>(state.invitations());
         open.put(join.token(), new Invitation(invitation.endMs(), directory));
@@ -118,7 +118,7 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
         ClusterMember existing = state.findByDirectory(member.directory());
         if (existing == null && !state.byNode().isEmpty()) {
             return new MemberOutcome.Rejected(
-                    "Node " + member.node() + " is no member of this cluster any more.");
+                    "Node " + member.node() + " is no longer a member of this cluster.");
         }
         ClusterMember updated = existing == null ? member : member.withId(existing.node());
         if (!updated.equals(existing)) {
@@ -157,7 +157,7 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        Check.that(version == SNAPSHOT_VERSION, "members snapshot of version %d", version);
+        Check.that(version == SNAPSHOT_VERSION, "unsupported members snapshot version %d", version);
         state = ClusterMembers.read(new FieldReader(section));
     }
 

@@ -29,7 +29,7 @@ final class MembershipCheck {
     private static final Duration REACHABLE_PEER_TIMEOUT = Duration.ofSeconds(10);
 
     static final String REMOVED_MESSAGE =
-            "this node was taken out of its cluster, and its data directory belongs to none: start it with --discard, which puts aside what is there, and it can join"
+            "This node was removed from its cluster, and its data directory no longer belongs to one: start it with --discard to move the old data aside; it can then join"
                     + " again as a new node";
 
     private final Disk disk;
@@ -113,7 +113,7 @@ final class MembershipCheck {
         try {
             ClusterDirectory.markRemoved(disk);
         } catch (IOException e) {
-            LOG.warn("that this node was removed could not be written down: {}", e.toString());
+            LOG.warn("Cannot record this node's removal in the data directory: {}", e.toString());
         }
     }
 }

@@ -81,7 +81,7 @@ final class NodeKeyManager {
             try {
                 activate(ClusterCa.create("", now()).issueKeys("", 0, now()));
             } catch (GeneralSecurityException e) {
-                throw new IOException("no certificate could be made: " + e.getMessage(), e);
+                throw new IOException("Cannot create a certificate: " + e.getMessage(), e);
             }
         }
     }
@@ -142,7 +142,7 @@ final class NodeKeyManager {
             if (!lastFailure.equals(e.toString())) {
                 lastFailure = e.toString();
                 LOG.warn(
-                        "the certificate for other nodes, good until {}, could not be renewed: {}",
+                        "Cannot renew this node's peer certificate, valid until {}: {}",
                         certificateExpiry(),
                         lastFailure);
             }
@@ -178,7 +178,7 @@ final class NodeKeyManager {
     }
 
     private PeerKeys issueKeys(ClusterCa ca, RaftGroups groups) throws GeneralSecurityException {
-        LOG.info("this node has a new certificate for the other nodes");
+        LOG.info("Issued a new peer certificate for this node");
         return ca.issueKeys(groups.clusterId(), groups.nodeId(), now());
     }
 

@@ -70,7 +70,7 @@ record PeerAddressBook(String own, Map<Integer, String> others, Map<Integer, Str
                 try {
                     others.put(Integer.parseInt(line.substring(0, equals)), address);
                 } catch (NumberFormatException e) {
-                    throw new IOException(disk.describe(FILE) + " has a line \"" + line + "\"", e);
+                    throw new IOException(disk.describe(FILE) + " has an invalid line \"" + line + "\"", e);
                 }
             }
         }

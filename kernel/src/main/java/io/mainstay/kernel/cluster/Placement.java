@@ -57,7 +57,7 @@ public record Placement(int level, String release, SlotMap services, SlotMap que
         byte[] bytes = release.getBytes(StandardCharsets.UTF_8);
         Check.that(
                 bytes.length <= MAX_RELEASE_BYTES,
-                "the name of a release has %d bytes",
+                "release name is too long: %d bytes",
                 bytes.length);
         out.putInt(bytes.length).put(bytes);
     }

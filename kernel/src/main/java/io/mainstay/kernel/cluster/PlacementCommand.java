@@ -47,7 +47,7 @@ public sealed interface PlacementCommand {
         return switch (kind) {
             case FOUND -> new Bootstrap(Placement.read(in));
             case RAISE -> new Raise(in.getInt(), Placement.readRelease(in));
-            default -> throw new Check.InvariantViolation("placement command " + kind);
+            default -> throw new Check.InvariantViolation("unknown placement command " + kind);
         };
     }
 }

@@ -89,7 +89,7 @@ public final class PlacementMachine implements StateMachine<PlacementCommand, Pl
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        Check.that(version == SNAPSHOT_VERSION, "placement snapshot of version %d", version);
+        Check.that(version == SNAPSHOT_VERSION, "unsupported placement snapshot version %d", version);
         bootstrapped = section.get() != 0;
         state = Placement.read(section);
     }

@@ -67,11 +67,11 @@ final class SeedDiscovery {
                 }
             }
             if (allNew && nodes.isBootstrapNode()) {
-                LOG.info("founds a cluster with {}", String.join(", ", nodes.others()));
+                LOG.info("Bootstrapping a new cluster with {}", String.join(", ", nodes.others()));
                 return false;
             }
             if (allNew) {
-                waitReasons.add(nodes.addresses().getFirst() + " is to found the cluster");
+                waitReasons.add(nodes.addresses().getFirst() + " has not bootstrapped the cluster yet");
             }
             backOff(waitReasons);
         }
@@ -87,12 +87,12 @@ final class SeedDiscovery {
             if (status.state() == SeedStatus.State.NEW
                     && !status.nodes().equals(nodes.addresses())) {
                 waitReasons.add(
-                        "%s was told other cluster.nodes: %s"
+                        "%s has different cluster.nodes: %s"
                                 .formatted(other, String.join(", ", status.nodes())));
                 return null;
             }
             if (status.state() == SeedStatus.State.STARTING) {
-                waitReasons.add(other + " starts");
+                waitReasons.add(other + " is starting");
             }
             return new SeedResponse(
                     other, status, new JoinToken(reply.fingerprint(), nodes.secret().token()));
@@ -104,20 +104,20 @@ final class SeedDiscovery {
 
     private static String reason(Exception e) {
         return e instanceof java.net.UnknownHostException
-                ? "its name is unknown"
+                ? "unknown host"
                 : String.valueOf(e.getMessage());
     }
 
     private void backOff(List<String> waitReasons) throws IOException {
         if (waitedMs % LOG_INTERVAL_MS < RETRY_BACKOFF_MS) {
-            LOG.info("waits for its cluster: {}", String.join("; ", waitReasons));
+            LOG.info("Waiting for the cluster: {}", String.join("; ", waitReasons));
         }
         waitedMs += RETRY_BACKOFF_MS;
         try {
             TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while it waited for its cluster");
+            throw new InterruptedIOException("Interrupted while waiting for the cluster");
         }
     }
 }

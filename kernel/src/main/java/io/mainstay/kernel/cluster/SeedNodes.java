@@ -39,10 +39,10 @@ public record SeedNodes(List<String> addresses, String own, SharedSecret secret)
                         : own.withDefaultPort(own.host()).toLowerCase(Locale.ROOT);
         if (self == null || !all.contains(self)) {
             throw new IOException(
-                    "cluster.nodes is %s, and none of them is this node: set cluster.address to the one that it is%s"
+                    "cluster.nodes (%s) does not include this node: set cluster.address to this node's entry%s"
                             .formatted(
                                     String.join(", ", all),
-                                    self == null ? "" : "; it is " + self + " now"));
+                                    self == null ? "" : " (currently " + self + ")"));
         }
         return new SeedNodes(List.copyOf(all), self, shared);
     }

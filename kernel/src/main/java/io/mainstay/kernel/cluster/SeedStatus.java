@@ -76,7 +76,7 @@ record SeedStatus(State state, String cluster, List<String> nodes) {
         byte[] proof = in.bytes();
         byte[] payload = in.bytes();
         if (!MessageDigest.isEqual(proof, secret.proof(nonce, fingerprint, payload))) {
-            throw new IOException("it has another cluster.secret");
+            throw new IOException("the node has a different cluster.secret");
         }
         FieldReader fields = new FieldReader(ByteBuffer.wrap(payload));
         State state = NumberedEnum.of(State.class, fields.number());

@@ -30,7 +30,7 @@ final class SharedSecret {
         String stripped = text.strip();
         if (stripped.length() < MIN_LENGTH) {
             throw new IOException(
-                    "cluster.nodes needs a cluster.secret of at least %d characters, the same on each of them: 'openssl rand -hex 16' makes one"
+                    "cluster.nodes requires a cluster.secret of at least %d characters, the same on every node: generate one with 'openssl rand -hex 16'"
                             .formatted(MIN_LENGTH));
         }
         return new SharedSecret(stripped);

@@ -168,11 +168,11 @@ final class VoterReconciler {
                                 LOG.info(
                                         "{} {} raft group {}",
                                         link.displayName(change.node()),
-                                        change.add() ? "votes in" : "votes no more in",
+                                        change.add() ? "is now a voter in" : "is no longer a voter in",
                                         group.name());
                             } else {
                                 LOG.debug(
-                                        "voters of raft group {}: {}",
+                                        "Voter change in raft group {} failed: {}",
                                         group.name(),
                                         failure == null ? rejection : failure.toString());
                             }
@@ -212,7 +212,7 @@ final class VoterReconciler {
         }
         long wait = TRANSFER_BACKOFF_NANOS << Math.min(before.count, MAX_DOUBLINGS);
         transferred.put(group.id(), new TransferBackoff(before.count + 1, now + wait));
-        LOG.info("raft group {} is handed over to {}", group.name(), link.displayName(preferred));
+        LOG.info("Transferring the leadership of raft group {} to {}", group.name(), link.displayName(preferred));
         groups.resign(group.id(), preferred);
         return true;
     }

@@ -34,7 +34,7 @@ final class ApplyTaskQueue {
                 return;
             }
             if (task.offset <= applied) {
-                guard.accept("a task", task.action);
+                guard.accept("task", task.action);
             } else {
                 waiting.add(task);
             }
@@ -44,7 +44,7 @@ final class ApplyTaskQueue {
     void failAll(String reason) {
         for (Task task = waiting.poll(); task != null; task = waiting.poll()) {
             Task failing = task;
-            guard.accept("a task", () -> failing.onFailure.accept(reason));
+            guard.accept("task", () -> failing.onFailure.accept(reason));
         }
     }
 

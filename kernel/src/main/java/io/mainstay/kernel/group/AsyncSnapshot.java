@@ -63,7 +63,7 @@ final class AsyncSnapshot {
                         state.snapshot(
                                 bytes -> {
                                     if (cancelled) {
-                                        throw new CancellationException("nobody wants it any more");
+                                        throw new CancellationException("the snapshot was cancelled");
                                     }
                                     sink.write(bytes);
                                 }));

@@ -35,7 +35,7 @@ final class BackupFilePin {
     /// @throws IOException if somebody reads them already
     Closeable pin() throws IOException {
         if (!inUse.compareAndSet(false, true)) {
-            throw new IOException("a backup of this node is being made already");
+            throw new IOException("a backup of this node is already in progress");
         }
         applySignal.runExclusively(() -> pinned = true);
         driverSignal.runExclusively(() -> journal.retainSegments(true));

@@ -65,7 +65,7 @@ public final class CommandBatcher<R> {
     private static final ProposalOutcome.Rejected CHAIN_BROKEN =
             new ProposalOutcome.Rejected(
                     ProposalOutcome.Reason.UNAVAILABLE,
-                    "A change before this one was not made; try again.");
+                    "Write rejected because an earlier pipelined write failed; retry.");
 
     /// Into the log. One proposal holds commands of one way, because the group takes or refuses it as a whole.
     private enum Mode {
@@ -204,7 +204,7 @@ public final class CommandBatcher<R> {
             Mode mode,
             @Nullable Chain chain,
             Consumer<R> done) {
-        Check.that(bytes <= LargeCommands.MAX_BYTES, "a command of %d bytes", bytes);
+        Check.that(bytes <= LargeCommands.MAX_BYTES, "a command of %d bytes exceeds the limit for large commands", bytes);
         if (isStored && mode == Mode.PROPOSE) {
             large.reserveAnyway(bytes);
         } else if (!large.reserve(bytes)) {
@@ -214,7 +214,7 @@ public final class CommandBatcher<R> {
         Batch<R> batch;
         try {
             LargePayload largePayload = new LargePayload(payload.get().slice(), isStored);
-            Check.that(largePayload.length() == bytes, "%d bytes, declared: %d", largePayload.length(), bytes);
+            Check.that(largePayload.length() == bytes, "the payload has %d bytes, but %d were declared", largePayload.length(), bytes);
             batch =
                     new Batch<>(
                             mode,
@@ -275,7 +275,7 @@ public final class CommandBatcher<R> {
             reject(
                     new ProposalOutcome.Rejected(
                             ProposalOutcome.Reason.OVERLOADED,
-                            "More than %d bytes of changes are waiting; try again."
+                            "Write rejected: more than %d bytes of writes are pending; retry."
                                     .formatted(pending.max())),
                     chain,
                     done);
@@ -395,7 +395,7 @@ public final class CommandBatcher<R> {
             done.accept(outcome);
         } catch (RuntimeException e) {
             // One caller's fault must not keep the answers from the others.
-            LOG.warn("The receiver of {} failed", outcome, e);
+            LOG.warn("Callback for reply {} failed", outcome, e);
         }
     }
 
@@ -404,7 +404,7 @@ public final class CommandBatcher<R> {
         return switch (outcome) {
             case ProposalOutcome.Applied applied -> (R) applied.replies().get(index);
             case ProposalOutcome.Accepted _ ->
-                    failures.unknown("The change is stored but not yet applied.");
+                    failures.unknown("The write is stored but not yet applied.");
             case ProposalOutcome.Rejected rejected -> failures.rejected(rejected);
             case ProposalOutcome.Unknown unknown -> failures.unknown(unknown.message());
         };

@@ -64,7 +64,7 @@ final class DirectoryUpgrade {
     /// format.
     void run(Map<Integer, GroupStorage> storage, InitialVoters initialVoters, StateMigration migration) throws IOException {
         LOG.info(
-                "the data directory is of an earlier release and is brought to format {}",
+                "Upgrading the data directory of an earlier release to format {}",
                 NodeIdentity.FORMAT);
         long end = 0;
         long timeMs = 0;
@@ -86,7 +86,7 @@ final class DirectoryUpgrade {
             }
         }
         identity.write(disk);
-        LOG.info("the data directory has format {}", NodeIdentity.FORMAT);
+        LOG.info("Upgraded the data directory to format {}", NodeIdentity.FORMAT);
     }
 
     /// Gives `machines` what the group's snapshot and log say to them, and returns the time of the last entry. The log of a lone voter is committed up to

@@ -139,7 +139,7 @@ final class EngineAccess {
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
-            throw new IllegalStateException("the raft engine does not tell its state", e);
+            throw new IllegalStateException("cannot read the quorum state of the raft engine", e);
         }
     }
 
@@ -246,7 +246,7 @@ final class EngineAccess {
     private static Object contextOf(
             KafkaRaftClient<ByteBuffer> client, RaftClient.Listener<ByteBuffer> listener) {
         return Check.present(
-                ((Map<?, ?>) LISTENERS.get(client)).get(listener), "a listener that is unknown");
+                ((Map<?, ?>) LISTENERS.get(client)).get(listener), "the listener is not registered with the raft engine");
     }
 
     private static final class UnboundedBatchReader implements BatchReader<ByteBuffer> {
@@ -315,7 +315,7 @@ final class EngineAccess {
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
-            throw new IllegalStateException("the raft engine could not be made", e);
+            throw new IllegalStateException("cannot create the raft engine", e);
         }
     }
 

@@ -48,7 +48,7 @@ final class FetchExpirationService implements ExpirationService {
                 if (first.deadline > now) {
                     return first.deadline - now;
                 }
-                first.future.completeExceptionally(new TimeoutException("nothing new"));
+                first.future.completeExceptionally(new TimeoutException("no new data before the fetch timeout"));
             }
             waiting.remove();
         }

@@ -120,7 +120,7 @@ public final class ForceNewCluster {
                 long timeMs = 0;
                 for (RecordBatch batch : ref.records(journal).batches()) {
                     for (Record record : batch) {
-                        timeMs = LogEntryCodec.timeMs(Check.present(record.value(), "an empty entry"));
+                        timeMs = LogEntryCodec.timeMs(Check.present(record.value(), "a log entry is empty"));
                     }
                 }
                 return timeMs;

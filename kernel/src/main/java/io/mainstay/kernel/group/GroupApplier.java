@@ -166,7 +166,7 @@ final class GroupApplier {
             return false;
         } catch (IOException | RuntimeException | Error e) {
             group.fence(
-                    applyingOffset < 0 ? "restoring its state" : "applying offset " + applyingOffset,
+                    applyingOffset < 0 ? "restoring its snapshot" : "applying offset " + applyingOffset,
                     e,
                     applyingOffset);
             stop();
@@ -261,7 +261,7 @@ final class GroupApplier {
                 group.time.onEntryApplied(lastTimeMs, group.leaderTerm < 0 && nextOffset > log.endAtStart());
             }
             group.applied = nextOffset - 1;
-            effects.forEach(effect -> group.runCallback("an effect", effect));
+            effects.forEach(effect -> group.runCallback("effect", effect));
             pendingReplies.forEach(reply -> reply.complete(group, reply.outcome));
             group.forwarder.onPublished(lastEpoch);
         }
@@ -373,7 +373,7 @@ final class GroupApplier {
                     ProposalOutcome.Reason.NOT_LEADER,
                     "raft group "
                             + group.name
-                            + " took another leader's entry at offset "
+                            + " committed another leader's entry at offset "
                             + offset);
         }
         return switch (pending.proposal().durability()) {
@@ -423,7 +423,7 @@ final class GroupApplier {
             group.onPayloadsReleased();
             return RelocationStep.RELEASED;
         } catch (RuntimeException | Error e) {
-            group.fence("looking for old bodies", e);
+            group.fence("planning a payload relocation", e);
             return RelocationStep.NOT_NOW;
         }
     }
@@ -495,13 +495,13 @@ final class GroupApplier {
             int lost = livePayloadsIn(ranges.get(i), ranges.get(i + 1)).count();
             if (lost > 0) {
                 LOG.error(
-                        "raft group {}: a record of the journal is damaged, with {} bodies that are still needed; all others are sound. They come from other nodes that have a copy."
-                                + " What has none is named when it is asked for: purge or delete it, or restore the data directory from a backup",
+                        "Raft group {}: a journal record with {} live payloads is corrupt; all other payloads are intact. They will be read from other replicas."
+                                + " Reading one that has no other replica fails with an error that identifies it: purge or delete it, or restore the data directory from a backup",
                         group.name,
                         lost);
             } else {
                 LOG.warn(
-                        "raft group {}: nothing of a damaged record of the journal is needed any more",
+                        "Raft group {}: a journal record is corrupt, but none of its data is still needed",
                         group.name);
             }
         }

@@ -155,7 +155,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             }
             return largeCommandWriter.isThrottled(group.applied) ? Math.min(wait, THROTTLED_NANOS) : 0;
         } catch (IOException | RuntimeException | Error e) {
-            group.fence("its engine", e);
+            group.fence("its raft engine", e);
             return Long.MAX_VALUE;
         }
     }
@@ -260,12 +260,12 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
                 // Another thread took the head of the queue to reject it; this one has no chunks
                 // yet.
                 group.complete(
-                        proposal, new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the group is stopping"));
+                        proposal, new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the raft group is stopping"));
                 continue;
             }
             if (!proposal.isAllowedInTerm(term)) {
                 group.complete(
-                        proposal, new ProposalOutcome.Rejected(Reason.NOT_LEADER, "another term has begun"));
+                        proposal, new ProposalOutcome.Rejected(Reason.NOT_LEADER, "the leader's term has changed"));
                 continue;
             }
             ByteBuffer entry = proposal.toEntry(timeMs);
@@ -281,7 +281,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     }
 
     private boolean appendChunk(Proposal proposal, int term) {
-        LargePayload payload = Check.present(proposal.payload(), "a proposal without chunks");
+        LargePayload payload = Check.present(proposal.payload(), "the proposal has no large payload");
         ByteBuffer entry = largeCommandWriter.nextChunk(payload, group.time.nextTimestamp(group.soleVoter));
         try {
             memoryPool.sizeNextBatch(1, entry.remaining());
@@ -317,7 +317,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             return;
         } catch (RuntimeException e) {
             for (Proposal proposal : accepted) {
-                group.complete(proposal, new ProposalOutcome.Unknown("the engine failed: " + e));
+                group.complete(proposal, new ProposalOutcome.Unknown("the raft engine failed: " + e));
             }
             throw e;
         } finally {
@@ -393,9 +393,9 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             snapshotAt = group.journal.end();
             deleteLogBefore(from);
         } catch (IOException e) {
-            LOG.warn("raft group {}: an old snapshot could not be deleted", group.name, e);
+            LOG.warn("Raft group {}: failed to delete an old snapshot", group.name, e);
         } catch (RuntimeException | Error e) {
-            group.fence("its snapshot", e);
+            group.fence("completing a snapshot", e);
         }
     }
 
@@ -415,7 +415,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
                 manifest.freeze();
             } catch (UncheckedIOException e) {
                 LOG.warn(
-                        "raft group {}: a snapshot could not be written, the next one makes up for it: {}",
+                        "Raft group {}: failed to write a snapshot manifest; keeping the log until the next snapshot: {}",
                         group.name,
                         e.toString());
                 return false;

@@ -31,7 +31,7 @@ public enum GroupKind {
     ///
     /// @param number from 1 on; of a group that lies on one node its raft id
     public int id(int number) {
-        Check.that(number >= 1 && number <= size(), "%s group number %d", this, number);
+        Check.that(number >= 1 && number <= size(), "invalid %s group number %d", this, number);
         return first + number - 1;
     }
 

@@ -134,12 +134,12 @@ final class GroupRebuilder {
         }
         if (fence.failedOffset() >= 0 && failuresAtOffset >= MAX_FAILURES_PER_ENTRY) {
             abort(
-                    "its entry at offset "
+                    "applying the entry at offset "
                             + failedOffset
-                            + " could not be applied "
+                            + " failed "
                             + failuresAtOffset
-                            + " times; nothing of it is lost. Keep a copy of the data directory, report the failure above, and start a"
-                            + " version that can apply that entry: this one will meet it again");
+                            + " times. No data is lost. Keep a copy of the data directory, report the failure above, and start a"
+                            + " release that can apply the entry: this one will fail on it again");
             return;
         }
         scheduleAttempt();
@@ -154,7 +154,7 @@ final class GroupRebuilder {
         state = State.WAITING;
         if (!group.journal.hasFailed()) {
             LOG.warn(
-                    "raft group {} is rebuilt in {} ms (try {})",
+                    "Raft group {} will be rebuilt in {} ms (attempt {})",
                     group.name,
                     TimeUnit.NANOSECONDS.toMillis(wait),
                     attempts);
@@ -168,7 +168,7 @@ final class GroupRebuilder {
 
     private void abort(String reason) {
         abort();
-        LOG.error("raft group {} stays fenced: {}", group.name, reason);
+        LOG.error("Raft group {} stays fenced: {}", group.name, reason);
     }
 
     private long startIfReady() {
@@ -260,7 +260,7 @@ final class GroupRebuilder {
             servingSince = group.clock.nanoTime();
             state = State.SERVING;
             LOG.warn(
-                    "raft group {} is rebuilt from its snapshot at offset {} and a log up to {}",
+                    "Raft group {} was rebuilt from its snapshot at offset {} and its log up to offset {}",
                     group.name,
                     group.snapshotOffset,
                     storage.log().endOffset().offset());
@@ -278,7 +278,7 @@ final class GroupRebuilder {
         if (group.stopping) {
             return;
         }
-        LOG.error("raft group {} could not be rebuilt", group.name, e);
+        LOG.error("Raft group {} could not be rebuilt", group.name, e);
         group.onRebuildFailed(e);
         if (e instanceof CorruptJournalException) {
             abort(
@@ -299,7 +299,7 @@ final class GroupRebuilder {
         }
         try {
             if (!readingEnded.await(10, TimeUnit.SECONDS)) {
-                LOG.warn("the rebuild of raft group {} did not end within 10 s", group.name);
+                LOG.warn("The rebuild of raft group {} did not stop within 10 s", group.name);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -477,9 +477,7 @@ final class JournalPayloadStore implements PayloadStore {
             if (first != null) {
                 byRecordEnd.remove(first.firstRecordEnd());
             }
-            var repair = byStart.subMap(block.start(), false, block.end(), false);
-            repair.values().forEach(other -> byRecordEnd.remove(other.firstRecordEnd()));
-            repair.clear();
+            var replaced = byStart.subMap(block.start(), false, block.end(), false); replaced.values().forEach(other -> byRecordEnd.remove(other.firstRecordEnd())); replaced.clear();
             byRecordEnd.put(block.recordEnd(), block);
             livenessOffset = Math.max(livenessOffset, block.livenessOffset());
         }
@@ -564,10 +562,10 @@ final class JournalPayloadStore implements PayloadStore {
             PayloadSpan span = spanOf(address);
             PayloadRecord journalRecord = recordOf(span, address);
             if (journalRecord == null) {
-                String what = "raft group " + group + " has no bytes at address " + address;
+                String what = "raft group " + group + " has no payload at address " + address;
                 Map.Entry<Long, Long> corrupt = corruptBlocks.floorEntry(address);
                 if (corrupt != null && address < corrupt.getValue()) {
-                    IOException cause = new IOException(what + ": their record is damaged");
+                    IOException cause = new IOException(what + ": its journal record is corrupt");
                     if (!allowRepair) {
                         throw cause;
                     }
@@ -575,7 +573,7 @@ final class JournalPayloadStore implements PayloadStore {
                     lastLoaded.set(new LoadedRecord(corrupt.getKey(), corrupt.getValue(), found, false));
                     return found.slice(address, bytes);
                 }
-                throw new PayloadReleasedException(what + ": they were let go");
+                throw new PayloadReleasedException(what + ": it was released");
             }
             PayloadRecord.Content content;
             boolean local = true;

@@ -116,7 +116,7 @@ class JournalRaftLog implements RaftLog {
             case START_AT -> startAt(new OffsetAndEpoch(baseOffset, epoch));
             case RESET_TO_SNAPSHOT -> resetTo(new OffsetAndEpoch(baseOffset, epoch));
             case ELECTION_STATE, SYNC_MARK, CLEAN_STOP, SEGMENT_END ->
-                    Check.that(false, "a %s is not the log's", type);
+                    Check.that(false, "a %s record does not belong to the raft log", type);
         }
     }
 
@@ -194,7 +194,7 @@ class JournalRaftLog implements RaftLog {
             }
             Check.that(
                     batch.baseOffset() == endOffset,
-                    "group %d: a batch at %d, the log ends at %d",
+                    "group %d: cannot append a batch at offset %d, the log ends at %d",
                     group,
                     batch.baseOffset(),
                     endOffset);

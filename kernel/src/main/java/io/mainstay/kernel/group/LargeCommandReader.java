@@ -107,7 +107,7 @@ final class LargeCommandReader {
                 lastChunk == payloadAddress
                         || reportsPayload(machine, lastChunk)
                         || !reportsPayload(machine, payloadAddress),
-                "machine %s does not name a large body in a range that the body reaches into",
+                "state machine %s does not report a large payload for a range that the payload reaches into",
                 machine.id());
         return applied;
     }
@@ -128,7 +128,7 @@ final class LargeCommandReader {
         C command = machine.decode(version, joined.flip(), payloadAddress);
         Check.that(
                 !machine.retainsPayload(command),
-                "machine %s keeps a body of a joined command, whose bytes have no single address",
+                "state machine %s retains a payload of a joined command, whose bytes have no single address",
                 machine.id());
         return machine.apply(offset, timeMs, command);
     }

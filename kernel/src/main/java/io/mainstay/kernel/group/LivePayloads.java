@@ -64,7 +64,7 @@ record LivePayloads(long from, long[] packed) {
                             && address - from < MAX_SPAN
                             && bytes > 0
                             && bytes < 1 << LENGTH_BITS,
-                    "a body of %d bytes at address %d, in a range from %d to %d",
+                    "invalid payload of %d bytes at address %d, reported for the range %d to %d",
                     bytes,
                     address,
                     from,

@@ -210,7 +210,7 @@ final class LocalGroup implements RaftGroup {
     public void submit(Proposal proposal, boolean freeing) {
         Check.that(
                 proposal.durability() == Durability.QUORUM_FSYNC,
-                "a proposal of level %s cannot be submitted",
+                "a proposal with durability %s cannot be submitted",
                 proposal.durability());
         if (soleVoter) {
             propose(proposal, freeing);
@@ -329,7 +329,7 @@ final class LocalGroup implements RaftGroup {
     void notifyLeadershipGained(int gainedTerm) {
         if (gainedTerm == leaderTerm) {
             notifiedTerm = gainedTerm;
-            listeners.forEach(listener -> runCallback("a listener", () -> listener.onLeadershipGained(gainedTerm)));
+            listeners.forEach(listener -> runCallback("leadership listener", () -> listener.onLeadershipGained(gainedTerm)));
         }
     }
 
@@ -337,7 +337,7 @@ final class LocalGroup implements RaftGroup {
     void notifyLeadershipLost(int ledTerm) {
         if (ledTerm >= 0 && ledTerm == notifiedTerm) {
             notifiedTerm = -1;
-            listeners.forEach(listener -> runCallback("a listener", () -> listener.onLeadershipLost(ledTerm)));
+            listeners.forEach(listener -> runCallback("leadership listener", () -> listener.onLeadershipLost(ledTerm)));
         }
     }
 
@@ -346,7 +346,7 @@ final class LocalGroup implements RaftGroup {
         try {
             callback.run();
         } catch (RuntimeException e) {
-            LOG.error("raft group {}: {} of a service failed; the group goes on", name, description, e);
+            LOG.error("Raft group {}: a service's {} failed; the group keeps running", name, description, e);
         }
     }
 
@@ -443,13 +443,13 @@ final class LocalGroup implements RaftGroup {
         }
         if (requested.permanent || journal.hasFailed()) {
             LOG.error(
-                    "raft group {} is fenced until the node is restarted, after a failure in {}: {}",
+                    "Raft group {} is fenced until the node is restarted, after a failure in {}: {}",
                     name,
                     requested.activity,
                     requested.cause.toString());
         } else {
             LOG.error(
-                    "raft group {} is fenced after a failure in {}; the other groups go on",
+                    "Raft group {} is fenced after a failure in {}; the other groups keep running",
                     name,
                     requested.activity,
                     requested.cause);
@@ -482,12 +482,12 @@ final class LocalGroup implements RaftGroup {
         if (newerFormat == null) {
             newerFormat = exception;
             LOG.error(
-                    "raft group {} waits for a later release at offset {}: {}. Nothing is damaged: start the release that wrote it",
+                    "Raft group {} requires a later release at offset {}: {}. No data is corrupt: start the release that wrote it",
                     name,
                     offset,
                     exception.getMessage());
             notifyLeadershipLost(notifiedTerm);
-            failProposals("raft group " + name + " waits for a later release");
+            failProposals("raft group " + name + " requires a later release");
         }
     }
 
@@ -560,13 +560,13 @@ final class LocalGroup implements RaftGroup {
     void rejectQueuedReads(ProposalOutcome outcome) {
         for (ReadIndex.Read read = readRequests.poll(); read != null; read = readRequests.poll()) {
             ReadIndex.Read rejected = read;
-            runCallback("a read", () -> rejected.failed().accept(outcome));
+            runCallback("read callback", () -> rejected.failed().accept(outcome));
         }
     }
 
     void complete(Proposal proposal, ProposalOutcome outcome) {
         pendingBytes.addAndGet(-proposal.bytes());
-        runCallback("a completion", () -> proposal.completion().onComplete(outcome));
+        runCallback("proposal callback", () -> proposal.completion().onComplete(outcome));
     }
 
     /// The driver's half has something to do. Any thread.

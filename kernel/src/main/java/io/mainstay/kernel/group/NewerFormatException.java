@@ -12,9 +12,9 @@ public final class NewerFormatException extends RuntimeException {
 
     public NewerFormatException(int level) {
         this(
-                "it is written at format level "
+                "the data has format level "
                         + level
-                        + ", this program reads levels up to "
+                        + ", but this release supports levels up to "
                         + FormatLevel.NEWEST);
     }
 }

@@ -130,9 +130,9 @@ record NodeIdentity(
                             + configured
                             + ", but "
                             + disk.describe(FILE)
-                            + " was made with "
+                            + " was created with "
                             + actual
-                            + ", which cannot be changed: leave the key out or set it to "
+                            + ", which cannot be changed: remove the key or set it to "
                             + actual);
         }
     }
@@ -265,7 +265,7 @@ record NodeIdentity(
                         disk.describe(FILE)
                                 + " says that a later release of Mainstay wrote this data directory, in format "
                                 + format
-                                + "; this one reads formats 1 to "
+                                + "; this release reads formats 1 to "
                                 + FORMAT
                                 + ": start that release again, or restore a backup");
             }
@@ -281,7 +281,7 @@ record NodeIdentity(
                     text.lines().anyMatch(DATA_FROM_OTHERS::equals),
                     text.lines().anyMatch(DATA_RESET_PENDING::equals));
         } catch (IllegalArgumentException e) {
-            throw new IOException(disk.describe(FILE) + " is damaged: " + e.getMessage(), e);
+            throw new IOException(disk.describe(FILE) + " is corrupt: " + e.getMessage(), e);
         }
     }
 
@@ -292,7 +292,7 @@ record NodeIdentity(
         }
         int end = Math.max(0, text.indexOf(CHECKSUM + "="));
         if (!text.substring(end).equals(CHECKSUM + "=" + checksum(text.substring(0, end)) + "\n")) {
-            throw new IllegalArgumentException("its checksum is wrong");
+            throw new IllegalArgumentException("checksum mismatch");
         }
     }
 

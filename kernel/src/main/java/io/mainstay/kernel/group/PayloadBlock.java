@@ -92,7 +92,7 @@ record PayloadBlock(long start, long end, long recordEnd, int dataBytes, long li
         long from = first + address - addressOf(data, low);
         if (from < first || from + bytes > limit) {
             throw new PayloadReleasedException(
-                    "no bytes at address " + address + ": they were let go when others were moved");
+                    "no payload at address " + address + ": it was released when its neighbors were relocated");
         }
         return data.slice(payloads + (int) from, bytes);
     }

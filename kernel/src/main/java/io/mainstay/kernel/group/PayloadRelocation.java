@@ -77,7 +77,7 @@ final class PayloadRelocation {
             return;
         }
         if (live.address(first) < journalRecord.start()) {
-            throw new IOException("no bytes at address " + live.address(first));
+            throw new IOException("no payload at address " + live.address(first));
         }
         PayloadRecord.Content content = payloads.load(journalRecord);
         for (int i = first; i < end; i++) {
@@ -134,7 +134,7 @@ final class PayloadRelocation {
     }
 
     long writtenUpTo() {
-        Check.that(!written.isEmpty(), "nothing was written");
+        Check.that(!written.isEmpty(), "the relocation has written no block");
         return written.getLast().recordEnd();
     }
 }

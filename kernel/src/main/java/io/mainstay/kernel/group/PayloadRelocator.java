@@ -144,7 +144,7 @@ final class PayloadRelocator {
         } catch (IOException e) {
             backOff(relocation, String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
-            relocation.group.fence("moving old bodies", e);
+            relocation.group.fence("relocating old payloads", e);
             finish();
         }
     }
@@ -218,7 +218,7 @@ final class PayloadRelocator {
             if (loggedFailure != null) {
                 loggedFailure = null;
                 LOG.info(
-                        "raft group {}: old messages are moved out of the journal's oldest segments again",
+                        "Raft group {}: resumed relocating old messages out of the oldest journal segments",
                         relocation.group.name);
             }
         }
@@ -238,7 +238,7 @@ final class PayloadRelocator {
         if (!relocation.group.stopping && !reason.equals(loggedFailure)) {
             loggedFailure = reason;
             LOG.warn(
-                    "raft group {}: old messages cannot be moved out of the journal's oldest segments, which stay until it succeeds; tried again every {} s: {}",
+                    "Raft group {}: cannot relocate old messages, so the oldest journal segments cannot be deleted; retrying every {} s: {}",
                     relocation.group.name,
                     TimeUnit.NANOSECONDS.toSeconds(FAILURE_BACKOFF_NANOS),
                     reason);

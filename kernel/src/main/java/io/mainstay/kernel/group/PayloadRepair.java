@@ -77,7 +77,7 @@ final class PayloadRepair {
                     long end = response.getLong();
                     if (end > address && response.hasRemaining()) {
                         LOG.warn(
-                                "raft group {}: bodies from address {} on are damaged here and come from {}: {}",
+                                "Raft group {}: payloads starting at address {} are corrupt on this node and were fetched from {}: {}",
                                 group,
                                 address,
                                 peers.displayName(node),
@@ -89,7 +89,7 @@ final class PayloadRepair {
                     }
                 } catch (ExecutionException | TimeoutException failure) {
                     LOG.debug(
-                            "{} gives no bodies of raft group {}",
+                            "Request to {} for payloads of raft group {} failed",
                             peers.displayName(node),
                             group,
                             failure);

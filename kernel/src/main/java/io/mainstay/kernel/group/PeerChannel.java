@@ -309,7 +309,7 @@ final class PeerChannel implements NetworkChannel {
                                     .setPort(address.getPort()));
         }
         KafkaRaftClient<ByteBuffer> engine =
-                Check.present(client, "group %d: a request before the start", group.id);
+                Check.present(client, "group %d: received a request before the engine started", group.id);
         if (message instanceof VoteRequestData) {
             EngineAccess.forgetUnreachableLeader(engine, node, time.milliseconds());
         }

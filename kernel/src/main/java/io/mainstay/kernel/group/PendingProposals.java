@@ -59,7 +59,7 @@ final class PendingProposals {
                 && byOffset.replace(
                         offset, waiting, new Pending(waiting.proposal, waiting.term, true))) {
             ProposalOutcome accepted = new ProposalOutcome.Accepted(offset);
-            group.runCallback("a completion", () -> waiting.proposal.completion().onComplete(accepted));
+            group.runCallback("proposal callback", () -> waiting.proposal.completion().onComplete(accepted));
         }
     }
 

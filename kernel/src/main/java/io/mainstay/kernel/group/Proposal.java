@@ -66,7 +66,7 @@ public final class Proposal {
     ///
     /// @param buffer of [#MAX_BUFFER_BYTES] at most; whatever is in it is overwritten
     public Proposal(Durability durability, Completion completion, ByteBuffer buffer) {
-        Check.that(buffer.capacity() <= MAX_BUFFER_BYTES, "a buffer of %d bytes", buffer.capacity());
+        Check.that(buffer.capacity() <= MAX_BUFFER_BYTES, "a proposal buffer of %d bytes exceeds the limit", buffer.capacity());
         this.durability = durability;
         this.completion = completion;
         this.commands = buffer.clear().position(LogEntryCodec.HEADER_BYTES);
@@ -83,7 +83,7 @@ public final class Proposal {
                 head.remaining() <= LargeCommands.MAX_HEAD_BYTES
                         && payload.length() > 0
                         && payload.length() <= LargeCommands.MAX_BYTES,
-                "a large command with a head of %d and a payload of %d bytes",
+                "invalid large command: head of %d bytes, payload of %d bytes",
                 head.remaining(),
                 payload.length());
         Proposal large = new Proposal(Durability.QUORUM_FSYNC, completion, head.remaining());
@@ -123,7 +123,7 @@ public final class Proposal {
     public int add(MachineId machine, int version, ByteBuffer command) {
         int bytes = command.remaining();
         Check.that(fits(bytes), "a proposal of %d bytes has no room for %d more", bytes(), bytes);
-        Check.that(version >= 0 && version <= 255, "version %d", version);
+        Check.that(version >= 0 && version <= 255, "command version %d is not between 0 and 255", version);
         level = Math.max(level, Math.max(version, machine.since()));
         reserve(COMMAND_HEADER_BYTES + bytes);
         commands.putInt(bytes)
@@ -136,7 +136,7 @@ public final class Proposal {
     /// Adds a command of `bytes` and returns where its owner has to write it before anything else is called here: spares a copy.
     public ByteBuffer addInPlace(MachineId machine, int version, int bytes) {
         Check.that(fits(bytes), "a proposal of %d bytes has no room for %d more", bytes(), bytes);
-        Check.that(version >= 0 && version <= 255, "version %d", version);
+        Check.that(version >= 0 && version <= 255, "command version %d is not between 0 and 255", version);
         level = Math.max(level, Math.max(version, machine.since()));
         reserve(COMMAND_HEADER_BYTES + bytes);
         commands.putInt(bytes).put((byte) machine.number()).put((byte) version);

@@ -14,7 +14,7 @@ record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
         if (group.journal.hasFailed()) {
             return new ProposalOutcome.Rejected(
                     Reason.JOURNAL_FAILED,
-                    "this node's journal failed and takes nothing until the node is restarted");
+                    "this node's journal has failed and accepts no writes until the node is restarted");
         }
         if (group.isFenced() || group.stopping) {
             return unavailable();
@@ -25,15 +25,15 @@ record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
                     Reason.UNAVAILABLE,
                     "raft group "
                             + group.name
-                            + " waits for a later release: "
+                            + " requires a later release: "
                             + newerFormat.getMessage());
         }
         if (proposal.level() > group.maxFormatLevel.getAsInt()) {
             return new ProposalOutcome.Rejected(
                     Reason.UNAVAILABLE,
-                    "this needs format level "
+                    "this operation needs format level "
                             + proposal.level()
-                            + ", which not all nodes of the cluster may know yet: when all run this release, 'mainstay cluster finalize' ends the upgrade");
+                            + ", which the cluster has not enabled yet: once all nodes run this release, run 'mainstay cluster finalize'");
         }
         return null;
     }
@@ -49,14 +49,14 @@ record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
             // Another replica leads in a moment, and the proposer retries there.
             return new ProposalOutcome.Rejected(
                     Reason.NOT_LEADER,
-                    "this node's disk is below its watermark (disk.watermark-bytes): another node leads raft group "
+                    "this node's free disk space is below disk.watermark-bytes: another node leads raft group "
                             + group.name
                             + " or is about to");
         }
         if (!freeing && group.journal.isFull()) {
             return new ProposalOutcome.Rejected(
                     Reason.DISK_FULL,
-                    "the disk is below its watermark (disk.watermark-bytes): only what frees space is taken");
+                    "write rejected: free disk space is below disk.watermark-bytes, so only writes that free space are accepted");
         }
         if (!group.isActiveLeader()) {
             return notLeader();
@@ -64,7 +64,7 @@ record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
         if (!freeing && disks == DiskQuorum.MAJORITY_IS_LOW) {
             return new ProposalOutcome.Rejected(
                     Reason.DISK_FULL,
-                    "write rejected: the disks of most replicas are below their watermark (disk.watermark-bytes), so only writes that free space are accepted");
+                    "write rejected: free disk space on a majority of replicas is below disk.watermark-bytes, so only writes that free space are accepted");
         }
         if (!freeing && group.pendingBytes.get() + proposal.bytes() > maxPendingBytes) {
             return new ProposalOutcome.Rejected(
@@ -73,9 +73,9 @@ record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
                             + group.name
                             + " has "
                             + group.pendingBytes.get()
-                            + " bytes of commands under way, at most "
+                            + " bytes of pending writes (limit: "
                             + maxPendingBytes
-                            + " are taken");
+                            + " bytes); retry later");
         }
         return null;
     }
@@ -92,7 +92,7 @@ record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
                 group.leaderTerm >= 0
                         ? "raft group "
                                 + group.name
-                                + " is applying its log and takes commands after that"
+                                + " has a new leader that is still applying its log; retry shortly"
                         : notLeaderMessage(group));
     }
 

@@ -62,7 +62,7 @@ final class ProposalForwarder {
             reject(
                     proposal,
                     Reason.OVERLOADED,
-                    "raft group %s has %d bytes of commands of this node under way, at most %d are taken"
+                    "raft group %s has %d bytes of pending writes from this node (limit: %d bytes); retry later"
                             .formatted(group.name, bytes.get(), maxBytes));
             return;
         }
@@ -73,7 +73,7 @@ final class ProposalForwarder {
 
     private void reject(Proposal proposal, Reason reason, String message) {
         group.runCallback(
-                "a completion",
+                "proposal callback",
                 () -> proposal.completion().onComplete(new ProposalOutcome.Rejected(reason, message)));
     }
 
@@ -110,7 +110,7 @@ final class ProposalForwarder {
 
     private void expire(Submission submission) {
         if (submission.lastTerm >= publishedTerm) {
-            complete(submission, new ProposalOutcome.Unknown("the leader of raft group " + group.name + " is silent"));
+            complete(submission, new ProposalOutcome.Unknown("the leader of raft group " + group.name + " did not respond in time"));
         } else {
             ProposalOutcome.Rejected last = submission.rejection;
             String reason = last == null ? "it has no leader" : last.message();
@@ -118,7 +118,7 @@ final class ProposalForwarder {
                     submission,
                     new ProposalOutcome.Rejected(
                             Reason.UNAVAILABLE,
-                            "raft group %s took no command for %d s: %s"
+                            "raft group %s accepted no write for %d s: %s"
                                     .formatted(
                                             group.name,
                                             TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NANOS),
@@ -285,7 +285,7 @@ final class ProposalForwarder {
     /// This member took over a snapshot: what was sent before may be in it, what is sent from now on is not.
     void onSnapshotInstalled() {
         failAll(
-                "raft group " + group.name + " was caught up by a snapshot, which has no answers",
+                "raft group " + group.name + " installed a snapshot on this node, so the outcome of the write is unknown",
                 false);
     }
 
@@ -339,7 +339,7 @@ final class ProposalForwarder {
         @Override
         public void onOutcome(ProposalOutcome outcome) {
             bytes.addAndGet(-proposal.bytes());
-            group.runCallback("a completion", () -> proposal.completion().onComplete(outcome));
+            group.runCallback("proposal callback", () -> proposal.completion().onComplete(outcome));
         }
     }
 }

@@ -84,7 +84,7 @@ final class QuorumMembership {
                 switch (response) {
                     case AddRaftVoterResponseData added -> added.errorCode();
                     case RemoveRaftVoterResponseData removed -> removed.errorCode();
-                    default -> throw new IllegalStateException("an answer " + response);
+                    default -> throw new IllegalStateException("unexpected response to a voter change: " + response);
                 };
         return code == Errors.NONE.code() ? "" : Errors.forCode(code).name();
     }

@@ -177,7 +177,7 @@ record RaftFrame(
                     || position < 0
                     || length > payloadBytes - position) {
                 throw new IllegalArgumentException(
-                        "%d bytes at %d of a payload of %d"
+                        "invalid chunk of %d bytes at position %d of a payload of %d bytes"
                                 .formatted(length, position, payloadBytes));
             }
             ByteBuffer bytes = body.slice(body.position(), length);

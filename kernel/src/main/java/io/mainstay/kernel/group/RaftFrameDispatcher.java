@@ -27,7 +27,7 @@ record RaftFrameDispatcher(
                             RaftFrame.readRejection(frame.body()));
             case RaftFrame.READ_INDEX_REQUEST -> reads.followerReads().onRequest(node, frame);
             case RaftFrame.READ_INDEX_RESPONSE -> reads.followerReads().onResponse(frame);
-            default -> throw new IllegalArgumentException("a frame of kind " + frame.kind());
+            default -> throw new IllegalArgumentException("unknown raft frame kind " + frame.kind());
         }
     }
 }

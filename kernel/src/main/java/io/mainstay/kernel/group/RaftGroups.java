@@ -239,7 +239,7 @@ public final class RaftGroups implements AutoCloseable {
         LocalGroup group = factory.newGroup(storage);
         if (storage.wasDeletedByEarlierRelease()) {
             LOG.warn(
-                    "raft group {} begins anew: an earlier release, which does not know it, was started on this data directory",
+                    "Resetting raft group {}: an earlier release that does not support it was started on this data directory",
                     group.name);
             storage.reset();
         }
@@ -294,7 +294,7 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     private GroupRunner runner(int id) {
-        return Check.present(byId.get(id), "raft group %d has no member on this node", id);
+        return Check.present(byId.get(id), "raft group %d has no replica on this node", id);
     }
 
     private final class PeerReceiver implements PeerLink.Receiver {
@@ -311,7 +311,7 @@ public final class RaftGroups implements AutoCloseable {
                             }
                         } catch (RuntimeException e) {
                             LOG.warn(
-                                    "a frame from {} cannot be read and is dropped",
+                                    "Dropped an unreadable raft frame from {}",
                                     wiring.link().displayName(node),
                                     e);
                         }
@@ -337,13 +337,11 @@ public final class RaftGroups implements AutoCloseable {
     /// sync.
     ///
     /// @param timeout zero: none waits
-    public void setCommitDelay(Duration timeout) {
-        scheduler.commitLinger.setMaxDelay(timeout);
-    }
+    public void setCommitDelay(Duration maxDelay) { scheduler.commitLinger.setMaxDelay(maxDelay); }
 
     /// Starts the threads.
     public void start() {
-        Check.that(!started, "groups are started once");
+        Check.that(!started, "the raft groups are already started");
         started = true;
         scheduler.start();
     }
@@ -385,8 +383,8 @@ public final class RaftGroups implements AutoCloseable {
         boolean all = caughtUp.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
         if (!all || readFailure.get() != null) {
             throw new IOException(
-                    "this node does not have everything that its cluster knows: "
-                            + (all ? readFailure.get() : "it is too far behind"));
+                    "this node has not caught up with its cluster: "
+                            + (all ? readFailure.get() : "timed out while applying the log"));
         }
     }
 
@@ -512,7 +510,7 @@ public final class RaftGroups implements AutoCloseable {
     ///
     /// @param groups how many the cluster has
     public void addDataReplicas(int groups) throws IOException {
-        Check.that(hosted(GroupKind.QUEUES).isEmpty(), "queues are here already");
+        Check.that(hosted(GroupKind.QUEUES).isEmpty(), "this node already has replicas of the data groups");
         identity.withDataGroups(groups).write(platform.disk());
     }
 

@@ -172,7 +172,7 @@ final class RaftScheduler {
         } catch (RuntimeException | Error e) {
             // Each turn catches what it knows; whatever came here must not leave anybody waiting.
             String name = Thread.currentThread().getName();
-            LOG.error("thread {} ended: no group works any more; restart the node", name, e);
+            LOG.error("Thread {} died and all raft groups are out of service; restart the node", name, e);
             hosted.forEach(runner -> runner.group().fencePermanently("thread " + name, e));
             commitLinger.close();
         } finally {
@@ -206,8 +206,8 @@ final class RaftScheduler {
                 driverSignal.wakeThread();
             }
         } catch (RuntimeException | Error e) {
-            LOG.error("no group works any more; restart the node", e);
-            hosted.forEach(runner -> runner.group().fencePermanently("a turn of the driver", e));
+            LOG.error("A driver iteration failed and all raft groups are out of service; restart the node", e);
+            hosted.forEach(runner -> runner.group().fencePermanently("a driver iteration", e));
         }
     }
 
@@ -357,8 +357,8 @@ final class RaftScheduler {
                 }
             }
         } catch (IOException | RuntimeException | Error e) {
-            LOG.error("the journal could not be synced; no group takes a write any more", e);
-            hosted.forEach(runner -> runner.group().fencePermanently("a sync of the journal", e));
+            LOG.error("Journal sync failed; all raft groups reject writes until the node is restarted", e);
+            hosted.forEach(runner -> runner.group().fencePermanently("a journal sync", e));
         }
         return IDLE_NANOS;
     }
@@ -419,7 +419,7 @@ final class RaftScheduler {
     void stop() {
         for (WorkSignal signal : List.of(driverSignal, syncSignal, applySignal, preallocateSignal)) {
             if (!signal.stop()) {
-                LOG.warn("a thread of the raft groups did not end within 10 s");
+                LOG.warn("A raft thread did not stop within 10 s");
             }
         }
     }

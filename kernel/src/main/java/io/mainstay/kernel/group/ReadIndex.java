@@ -150,8 +150,7 @@ final class ReadIndex {
             return;
         }
         Set<Integer> current = voters.get();
-        long confirmedBy = confirmed.confirmedBy.stream().filter(current::contains).count();
-        if (confirmedBy >= rules.requiredConfirmations(current.size())) {
+        long count = confirmed.confirmedBy.stream().filter(current::contains).count(); if (count >= rules.requiredConfirmations(current.size())) {
             round = null;
             for (Read read : confirmed.reads) {
                 group.whenApplied(
@@ -168,12 +167,12 @@ final class ReadIndex {
         ProposalOutcome timedOut =
                 new ProposalOutcome.Rejected(
                         Reason.UNAVAILABLE,
-                        "a majority of raft group " + group.name + " did not answer in time");
+                        "a majority of raft group " + group.name + " did not respond in time");
         Predicate<Read> drop =
                 read -> {
                     boolean isExpired = read.deadline - now <= 0;
                     if (isExpired) {
-                        group.runCallback("a read", () -> read.failed.accept(timedOut));
+                        group.runCallback("read callback", () -> read.failed.accept(timedOut));
                     }
                     return isExpired;
                 };
@@ -201,15 +200,14 @@ final class ReadIndex {
     }
 
     private void failEach(List<Read> reads, ProposalOutcome outcome) {
-        reads.forEach(read -> group.runCallback("a read", () -> read.failed.accept(outcome)));
+        reads.forEach(read -> group.runCallback("read callback", () -> read.failed.accept(outcome)));
     }
 
     /// Another node asks whether it leads: yes if we follow it in that very term. Who says so has given no vote for a later term that
     /// anybody has heard of.
     void onLeaderCheckRequest(int node, RaftFrame request) {
         var leader = client.leaderAndEpoch();
-        boolean confirmedBy = leader.epoch() == request.body().getInt() && leader.isLeader(node);
-        outbox.sendResponse(node, request.leaderCheckResponse(confirmedBy), 0);
+        boolean follows = leader.epoch() == request.body().getInt() && leader.isLeader(node); outbox.sendResponse(node, request.leaderCheckResponse(follows), 0);
     }
 
     void onLeaderCheckResponse(int node, RaftFrame response) {

@@ -168,7 +168,7 @@ final class SnapshotFetcher {
             stage = Stage.COMPLETE;
             if (receivedBytes > 0) {
                 LOG.info(
-                        "raft group {}: {} bytes of messages came from {} with its snapshot at offset {}",
+                        "Raft group {}: received {} bytes of messages from {} with its snapshot at offset {}",
                         group.name,
                         receivedBytes,
                         group.displayName(leader),
@@ -232,7 +232,7 @@ final class SnapshotFetcher {
                             });
             case COPYING -> requestFile(snapshotId);
             case IDLE, LENGTH, MISSING, SYNCING, COMPLETE, OUTDATED ->
-                    Check.that(false, "nothing is to be asked at stage %s", stage);
+                    Check.that(false, "stage %s has no request to send", stage);
         }
     }
 
@@ -255,7 +255,7 @@ final class SnapshotFetcher {
     }
 
     private void requestFile(OffsetAndEpoch snapshotId) {
-        String name = Check.present(nextIncompleteFile(), "no file is to be copied");
+        String name = Check.present(nextIncompleteFile(), "no file is left to copy");
         long from = copied.getOrDefault(name, 0L);
         sendRequest(
                 SnapshotServer.fileRequest(group.id, snapshotId, name, from),
@@ -316,7 +316,7 @@ final class SnapshotFetcher {
 
     /// Files may be gone meanwhile: then there is another snapshot.
     private void onFailure(String reason) {
-        LOG.debug("raft group {}: a snapshot waits for what belongs to it: {}", group.name, reason);
+        LOG.debug("Raft group {}: failed to fetch the payloads or files of a snapshot, retrying: {}", group.name, reason);
         if (stage == Stage.COPYING) {
             stage = Stage.FILES;
         }

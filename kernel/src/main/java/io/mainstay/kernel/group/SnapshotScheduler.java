@@ -221,12 +221,12 @@ final class SnapshotScheduler {
             snapshotFailed = true;
             bytesSinceSnapshot += started.logBytes;
             LOG.warn(
-                    "raft group {}: a snapshot could not be written and is tried again in 30 s: {}",
+                    "Raft group {}: failed to write a snapshot, retrying in 30 s: {}",
                     group.name,
                     e.toString());
             return false;
         } catch (RuntimeException | Error e) {
-            group.fence("making a snapshot", e);
+            group.fence("writing a snapshot", e);
             return false;
         }
         snapshotFailed = false;
@@ -259,7 +259,7 @@ final class SnapshotScheduler {
     /// @throws IOException also if another one is being taken
     @Nullable Map<String, Long> pinFiles(OffsetAndEpoch snapshot) throws IOException {
         if (unconfirmedSnapshot >= 0 || asyncSnapshot != null) {
-            throw new IOException("another snapshot is being taken");
+            throw new IOException("another snapshot is in progress");
         }
         if (!snapshots.latest().equals(Optional.of(snapshot))) {
             return null;

@@ -92,7 +92,7 @@ final class SnapshotServer implements BulkLink.Handler {
         byte type = request.get();
         GroupRunner runner = groups.apply(request.getInt());
         if (runner == null) {
-            return failure("the raft group has no member here");
+            return failure("the raft group has no replica on this node");
         }
         OffsetAndEpoch snapshot = new OffsetAndEpoch(request.getLong(), request.getInt());
         return switch (type) {
@@ -113,7 +113,7 @@ final class SnapshotServer implements BulkLink.Handler {
                 runner.applier().pinFiles();
                 yield readAsync(() -> readChunk(runner.applier(), name, from));
             }
-            default -> failure("a later release may know what is asked");
+            default -> failure("unknown snapshot request type, possibly from a later release");
         };
     }
 
@@ -204,7 +204,7 @@ final class SnapshotServer implements BulkLink.Handler {
                             PayloadTransferRange range = runner.applier().selectForTransfer(from, to, span);
                             if (range == null) {
                                 selection.completeExceptionally(
-                                        new IOException("what was applied last is not synced yet"));
+                                        new IOException("the last applied entries are not synced yet"));
                             } else {
                                 selection.complete(range);
                             }

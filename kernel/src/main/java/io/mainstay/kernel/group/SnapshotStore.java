@@ -200,9 +200,9 @@ final class SnapshotStore {
             throw new IOException(
                     "snapshot: "
                             + disk.describe(directory)
-                            + " has none from offset "
+                            + " has no snapshot at or after offset "
                             + logStart
-                            + " on, where the log of the raft group begins: what lies before is missing; restore the directory from a"
+                            + ", where the raft group's log starts, so earlier data is missing; restore the directory from a"
                             + " backup");
         }
         OffsetAndEpoch id = ids.last();
@@ -210,7 +210,7 @@ final class SnapshotStore {
             throw new IOException(
                     "snapshot: "
                             + disk.describe(name(id, MANIFEST))
-                            + " is damaged: it says who votes and cannot be replaced; restore it from a backup");
+                            + " is corrupt: it holds the voter set and cannot be recreated; restore it from a backup");
         }
         return id;
     }
@@ -260,9 +260,9 @@ final class SnapshotStore {
         throw new IOException(
                 "snapshot: "
                         + disk.describe(name)
-                        + " is missing or damaged in bytes 0 to "
+                        + " is missing or corrupt in bytes 0 to "
                         + framed.limit()
-                        + ": the state that it holds cannot be served; restore it from a backup");
+                        + ": the raft group's state cannot be loaded; restore the file from a backup");
     }
 
     /// See [State#entryBytes].

@@ -35,7 +35,7 @@ public interface StateMachine<C, R> {
     /// is read from [PayloadStore] by address and length. For groups of the kind
     /// [GroupKind#QUEUES].
     default C decodeWithPayload(int version, ByteBuffer head, long payloadAddress, int payloadBytes) {
-        throw new Check.InvariantViolation("machine " + id() + " takes no large bodies");
+        throw new Check.InvariantViolation("state machine " + id() + " does not support large payloads");
     }
 
     /// Whether a command takes no longer than its bytes suggest, whatever the state is, and so does [#publish] after it. Then the thread that other nodes wait for may apply it.

@@ -39,7 +39,7 @@ final class StateMachineSet {
         this.ignoreOthers = ignoreOthers;
         for (StateMachine<?, ?> machine : machines) {
             var before = byNumber.put(machine.id().number(), machine);
-            Check.that(before == null, "two machines %s in one group", machine.id());
+            Check.that(before == null, "state machine %s is registered twice in one raft group", machine.id());
         }
         initialState = serialize(this::snapshot);
     }
@@ -74,7 +74,7 @@ final class StateMachineSet {
             entry.position(entry.position() + length);
             StateMachine<?, ?> machine = byNumber.get(number);
             if (machine == null) {
-                Check.that(ignoreOthers, "a command of offset %d for machine %d", offset, number);
+                Check.that(ignoreOthers, "the entry at offset %d has a command for unknown state machine %d", offset, number);
                 continue;
             }
             long commandAddress = address + entry.position() - length - start;
@@ -95,7 +95,7 @@ final class StateMachineSet {
     /// The machine that a command at that offset names.
     StateMachine<?, ?> machine(int number, long offset) {
         return Check.present(
-                byNumber.get(number), "a command of offset %d for machine %d", offset, number);
+                byNumber.get(number), "the entry at offset %d has a command for unknown state machine %d", offset, number);
     }
 
     /// See [StateMachine#isCheapToApply], of all commands of an entry.
@@ -228,7 +228,7 @@ final class StateMachineSet {
                     length[0] -= bytes.remaining();
                     sink.write(bytes);
                 });
-        Check.that(length[0] == 0, "machine %d wrote two different snapshots", number);
+        Check.that(length[0] == 0, "state machine %d wrote two different snapshots of the same state", number);
     }
 
     /// All states of this moment; `null` if no machine hands its own over. What the others write is gathered now.
@@ -280,7 +280,7 @@ final class StateMachineSet {
                     StateMachine<?, ?> machine = byNumber.get(number);
                     Check.that(
                             machine != null || ignoreOthers,
-                            "a snapshot has state of machine %d",
+                            "the snapshot has a section for unknown state machine %d",
                             number);
                     if (machine != null) {
                         requireSupported(number, section.version, machine.snapshotVersion());
@@ -293,7 +293,7 @@ final class StateMachineSet {
     private static void requireSupported(int machine, int version, int supported) {
         if (version > supported) {
             throw new NewerFormatException(
-                    "a snapshot has state of machine %d in version %d, this program reads up to %d"
+                    "the snapshot section of state machine %d has version %d, but this release supports versions up to %d"
                             .formatted(machine, version, supported));
         }
     }

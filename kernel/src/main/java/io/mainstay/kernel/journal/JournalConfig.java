@@ -12,7 +12,7 @@ public record JournalConfig(int segmentBytes, long watermarkBytes) {
     public JournalConfig {
         Check.that(
                 segmentBytes >= 64 << 10 && segmentBytes <= 1 << 30 && segmentBytes % 4096 == 0,
-                "segment of %d bytes",
+                "invalid segment size: %d bytes",
                 segmentBytes);
     }
 }

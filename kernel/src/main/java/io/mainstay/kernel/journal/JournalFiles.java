@@ -56,9 +56,9 @@ final class JournalFiles {
                             + config.segmentBytes()
                             + ", but "
                             + disk.describe(Segment.DIRECTORY)
-                            + " was made with segments of "
+                            + " was created with segments of "
                             + existing
-                            + " bytes, which cannot be changed: leave the key out or set it to "
+                            + " bytes, which cannot be changed: remove the key or set it to "
                             + existing);
         }
         return existing;
@@ -78,7 +78,7 @@ final class JournalFiles {
         }
         if (segments.isEmpty() && disk.exists(INITIALIZED_MARKER)) {
             throw new CorruptJournalException(
-                    "journal: all segments of "
+                    "All journal segments in "
                             + disk.describe(Segment.DIRECTORY)
                             + " are missing");
         }
@@ -112,9 +112,9 @@ final class JournalFiles {
         }
         if (header == null || header.sequence() != sequence) {
             throw new CorruptJournalException(
-                    "journal: "
+                    "Journal segment "
                             + disk.describe(name)
-                            + " is damaged at bytes 0 to "
+                            + " is corrupt at bytes 0 to "
                             + Segment.FILE_HEADER_BYTES
                             + ": positions "
                             + sequence * segmentBytes
@@ -123,13 +123,13 @@ final class JournalFiles {
                             + " cannot be read");
         }
         throw new CorruptJournalException(
-                "journal: "
+                "Journal segment "
                         + disk.describe(name)
                         + " has format "
                         + header.version()
-                        + " and segments of "
+                        + " and a segment size of "
                         + header.totalBytes()
-                        + " bytes; this program reads format 1, and the others have "
+                        + " bytes; expected format 1 and, like the other segments, "
                         + segmentBytes
                         + " bytes");
     }
@@ -141,9 +141,9 @@ final class JournalFiles {
         if (size != header.totalBytes()) {
             long base = header.sequence() * header.totalBytes();
             throw new CorruptJournalException(
-                    "journal: "
+                    "Journal segment "
                             + disk.describe(name)
-                            + " has "
+                            + " is truncated to "
                             + size
                             + " bytes of "
                             + header.totalBytes()
@@ -158,9 +158,9 @@ final class JournalFiles {
     static CorruptJournalException corruptSegment(
             Disk disk, String name, int at, long position, long durableBelow) {
         return new CorruptJournalException(
-                "journal: "
+                "Journal segment "
                         + disk.describe(name)
-                        + " is damaged at byte "
+                        + " is corrupt at byte "
                         + at
                         + ": positions "
                         + position
@@ -171,7 +171,7 @@ final class JournalFiles {
 
     static CorruptJournalException missingSegment(Disk disk, long sequence, int segmentBytes) {
         return new CorruptJournalException(
-                "journal: "
+                "Journal segment "
                         + disk.describe(Segment.nameOf(sequence))
                         + " is missing: positions "
                         + sequence * segmentBytes

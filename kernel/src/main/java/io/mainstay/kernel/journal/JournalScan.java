@@ -93,7 +93,7 @@ final class JournalScan {
                 return false;
             }
             LOG.error(
-                    "journal: {} is damaged at bytes {} to {}: a {} of raft group {} is passed over, as nothing but bodies is still needed of it",
+                    "Journal segment {} is corrupt at bytes {} to {}: skipping a {} record of raft group {}, of which only the payloads are still needed",
                     disk.describe(segment.name()),
                     endInSegment - RecordFormat.recordBytes(header.payloadBytes()),
                     endInSegment,

@@ -69,7 +69,7 @@ public final class JournalVerifier {
         long tailBytes = 0;
         for (Gap gap : gaps) {
             if (gap.position() < durableBelow) {
-                corruptions.add(gap.toCorruption("durable, and not what was written"));
+                corruptions.add(gap.toCorruption("durable data is corrupt"));
             } else if (lastType != RecordType.CLEAN_STOP) {
                 tailBytes += gap.dirtyBytes();
             }
@@ -107,7 +107,7 @@ public final class JournalVerifier {
                             sequence * segmentBytes,
                             0,
                             Math.max(segmentBytes, file.size()),
-                            "its first bytes are damaged, so that no record can be read"));
+                            "the segment header is corrupt, so no record can be read"));
             lastType = null;
             return;
         }
@@ -118,7 +118,7 @@ public final class JournalVerifier {
                             sequence * segmentBytes + file.size(),
                             file.size(),
                             segmentBytes,
-                            "the file has " + file.size() + " bytes of " + segmentBytes));
+                            "the file is truncated to " + file.size() + " bytes of " + segmentBytes));
         }
         SegmentScan scan =
                 new SegmentScan(new Segment(name, file, sequence, fileHeader.salt()), segmentBytes);

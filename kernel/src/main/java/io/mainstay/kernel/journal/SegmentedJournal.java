@@ -110,7 +110,7 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public void replay(ReplayHandler replay) throws IOException {
-        Check.that(!replayed, "a journal is replayed once");
+        Check.that(!replayed, "the journal was already replayed");
         replayed = true;
         JournalScan scan = new JournalScan(disk, segmentBytes, segments);
         long tailStart =
@@ -145,7 +145,7 @@ public final class SegmentedJournal implements Journal {
             truncatedAtStart = scan.truncateTail(tailStart);
             if (truncatedAtStart > 0) {
                 LOG.warn(
-                        "journal: cut {} bytes behind position {} that no sync had covered (or that were left there by an earlier use of the file)",
+                        "Truncated {} journal bytes after position {} that were never synced (or are stale data in a recycled file)",
                         truncatedAtStart,
                         tailStart);
             }
@@ -186,7 +186,7 @@ public final class SegmentedJournal implements Journal {
 
     private void scan(long from, long to, Predicate<Header> filter, ReplayHandler replay)
             throws IOException {
-        Check.that(to <= synced, "replay up to %d, synced up to %d", to, synced);
+        Check.that(to <= synced, "replay to position %d exceeds synced position %d", to, synced);
         for (Segment segment :
                 segments.tailMap(from / segmentBytes, true)
                         .headMap(to / segmentBytes, true)
@@ -249,20 +249,20 @@ public final class SegmentedJournal implements Journal {
         int maxRecordBytes = segmentBytes - Segment.FILE_HEADER_BYTES - 2 * RecordFormat.HEADER_BYTES - Long.BYTES;
         Check.that(
                 bytes <= maxRecordBytes,
-                "a record of %d bytes, segments of %d take %d",
+                "record of %d bytes is too large for segments of %d bytes (max %d)",
                 bytes,
                 segmentBytes,
                 maxRecordBytes);
         if (!fromReserve && spares.isFull()) {
             throw new JournalFullException(
-                    "the disk has less free space than the watermark of "
+                    "free disk space is below disk.watermark-bytes ("
                             + spares.watermarkBytes()
-                            + " bytes (disk.watermark-bytes): only what frees space is taken");
+                            + " bytes): only writes that free space are accepted");
         }
         try {
             if (!fits(bytes + RecordFormat.HEADER_BYTES) && !spares.canStartSegment()) {
                 throw new JournalFullException(
-                        "the disk has no room for another segment of " + segmentBytes + " bytes");
+                        "not enough disk space for another journal segment of " + segmentBytes + " bytes");
             }
             if (!commitBlockOpen) {
                 openCommitBlock();
@@ -461,11 +461,11 @@ public final class SegmentedJournal implements Journal {
         int bytes = target.remaining();
         int recordBytes = RecordFormat.recordBytes(bytes);
         long start = recordEnd - recordBytes;
-        Check.that(recordEnd <= written, "read of %d before it was written", recordEnd);
+        Check.that(recordEnd <= written, "read of position %d before it was written", recordEnd);
         Segment segment = segments.get(start / segmentBytes);
         if (segment == null) {
             throw new CorruptJournalException(
-                    "journal: position " + start + " lies in a segment that is gone");
+                    "Journal position " + start + " is in a segment that no longer exists");
         }
         ByteBuffer headerBytes = ByteBuffer.allocate(RecordFormat.HEADER_BYTES);
         int at = (int) (start % segmentBytes);
@@ -480,15 +480,15 @@ public final class SegmentedJournal implements Journal {
             }
         }
         throw new CorruptJournalException(
-                "journal: "
+                "Journal segment "
                         + disk.describe(segment.name())
-                        + " is damaged at bytes "
+                        + " is corrupt at bytes "
                         + at
                         + " to "
                         + (at + recordBytes)
                         + " (position "
                         + start
-                        + "): what stands there is not what was written");
+                        + "): the data differs from what was written");
     }
 
     @Override
@@ -570,14 +570,14 @@ public final class SegmentedJournal implements Journal {
     private void throwIfFailed() {
         if (failed) {
             throw new JournalFailedException(
-                    "the journal takes no records after a failed write: restart the node", null);
+                    "the journal rejects all writes after a disk failure: restart the node", null);
         }
     }
 
     private JournalFailedException fail(String operation, IOException cause) {
         failed = true;
         LOG.error(
-                "journal: could not {} {}: nothing is written any more by this process; mend the disk and restart the node",
+                "Cannot {} the journal in {}; this process rejects all further writes. Repair the disk and restart the node",
                 operation,
                 disk.describe(Segment.DIRECTORY),
                 cause);

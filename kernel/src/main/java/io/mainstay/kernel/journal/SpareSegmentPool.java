@@ -122,7 +122,7 @@ final class SpareSegmentPool {
                 }
                 full = isBelowWatermark();
             } catch (IOException e) {
-                LOG.warn("journal: free disk space is not known", e);
+                LOG.warn("Cannot determine the free disk space for the journal", e);
             }
         }
         return full;
@@ -201,7 +201,7 @@ final class SpareSegmentPool {
             full = low;
         } catch (IOException e) {
             full = true;
-            LOG.warn("journal: could not make a spare segment; is the disk full?", e);
+            LOG.warn("Cannot create a spare journal segment; check whether the disk is full", e);
         }
     }
 

@@ -41,9 +41,9 @@ final class UnsyncedTailRewriter {
             rewriter.write();
             if (!rewriter.reachedSegmentEnd && base + endPosition != end) {
                 throw new IOException(
-                        "the journal's last records changed while they were read (position "
+                        "The journal's last records changed during recovery (position "
                                 + (base + endPosition)
-                                + "): the disk does not have what the system showed; start the node again");
+                                + "): the disk content differs from the page cache. Start the node again");
             }
         }
     }

@@ -60,7 +60,7 @@ final class CallLane implements PeerCalls, LaneHandler {
     @Override
     public void serve(CallKind kind, Handler handler) {
         Handler before = handlers.putIfAbsent(kind.number(), handler);
-        Check.that(before == null, "calls of kind %s are served twice", kind);
+        Check.that(before == null, "a handler for calls of kind %s is already registered", kind);
     }
 
     @Override
@@ -71,7 +71,7 @@ final class CallLane implements PeerCalls, LaneHandler {
             response.completeExceptionally(
                     new PeerCallException(
                             Reason.REJECTED,
-                            "a call of %d bytes is too large, %d are allowed"
+                            "request of %d bytes exceeds the limit of %d bytes"
                                     .formatted(request.remaining(), limits.callBytes())));
             return response;
         }
@@ -79,7 +79,7 @@ final class CallLane implements PeerCalls, LaneHandler {
             loop.execute(() -> sendRequest(node, kind, request, timeout, response));
         } catch (RejectedExecutionException stopped) {
             response.completeExceptionally(
-                    new PeerCallException(Reason.UNREACHABLE, "this node stops"));
+                    new PeerCallException(Reason.UNREACHABLE, "this node is shutting down"));
         }
         return response;
     }
@@ -95,7 +95,7 @@ final class CallLane implements PeerCalls, LaneHandler {
             fail(
                     response,
                     Reason.UNREACHABLE,
-                    "%d calls to %s wait already",
+                    "%d calls to %s are already pending",
                     nodeCalls.size(),
                     link.displayName(node));
             return;
@@ -111,7 +111,7 @@ final class CallLane implements PeerCalls, LaneHandler {
                 lane, node, new CallFrame(id, (byte) kind.number(), request).encode())) {
             nodeCalls.remove(id);
             timeoutTask.cancel(false);
-            fail(response, Reason.UNREACHABLE, "%s cannot be reached", link.displayName(node));
+            fail(response, Reason.UNREACHABLE, "%s is unreachable", link.displayName(node));
         }
     }
 
@@ -126,7 +126,7 @@ final class CallLane implements PeerCalls, LaneHandler {
             fail(
                     call.dispatch,
                     Reason.UNKNOWN,
-                    "%s did not answer %s within %d ms",
+                    "%s did not respond to a %s call within %d ms",
                     link.displayName(node),
                     call.kind,
                     timeout.toMillis());
@@ -165,7 +165,7 @@ final class CallLane implements PeerCalls, LaneHandler {
                 fail(
                         call.dispatch,
                         Reason.UNKNOWN,
-                        "the connection to %s ended",
+                        "the connection to %s was closed",
                         link.displayName(node));
             }
         }
@@ -186,11 +186,11 @@ final class CallLane implements PeerCalls, LaneHandler {
             int node, long id, byte kind, ByteBuffer request, Consumer<CallFrame> replyTo) {
         Handler handler = handlers.get((int) kind);
         if (handler == null) {
-            replyTo.accept(CallFrame.rejection(id, "nobody answers calls of kind " + kind));
+            replyTo.accept(CallFrame.rejection(id, "no handler for calls of kind " + kind));
             return;
         }
         if (inFlightRequests.getOrDefault(node, 0) >= limits.maxPendingCalls()) {
-            replyTo.accept(CallFrame.rejection(id, "too many calls are under way"));
+            replyTo.accept(CallFrame.rejection(id, "too many pending calls"));
             return;
         }
         inFlightRequests.merge(node, 1, Integer::sum);
@@ -221,12 +221,12 @@ final class CallLane implements PeerCalls, LaneHandler {
                     rejection instanceof CompletionException && rejection.getCause() != null
                             ? rejection.getCause()
                             : rejection;
-            LOG.debug("A call is refused", cause);
+            LOG.debug("Rejecting a call because its handler failed", cause);
             return CallFrame.rejection(
-                    id, cause == null ? "no answer" : String.valueOf(cause.getMessage()));
+                    id, cause == null ? "the handler returned no response" : String.valueOf(cause.getMessage()));
         }
         return response.remaining() > limits.callBytes()
-                ? CallFrame.rejection(id, "the answer has " + response.remaining() + " bytes")
+                ? CallFrame.rejection(id, "the response is too large: " + response.remaining() + " bytes")
                 : new CallFrame(id, CallFrame.RESPONSE, response);
     }
 

@@ -61,7 +61,7 @@ final class InboundPeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private void onHello(ChannelHandlerContext context, ByteBuf frame) {
         PeerHello caller = PeerHello.decode(frame);
         if (caller == null) {
-            rejectionLog.log(Level.WARN, context.channel(), "is refused: it is no node of Mainstay");
+            rejectionLog.log(Level.WARN, context.channel(), "was rejected: not a Mainstay node");
             context.close();
             return;
         }
@@ -71,7 +71,7 @@ final class InboundPeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
             // A node that joins or starts may call before this one is ready for it.
             boolean early = link.isEarly(caller);
             rejectionLog.log(
-                    early ? Level.INFO : Level.WARN, context.channel(), "is refused: " + rejection);
+                    early ? Level.INFO : Level.WARN, context.channel(), "was rejected: " + rejection);
             context.writeAndFlush(PeerHello.encodeRejection(String.valueOf(rejection)))
                     .addListener(ChannelFutureListener.CLOSE);
             return;
@@ -113,12 +113,12 @@ final class InboundPeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
             rejectionLog.log(
                     Level.INFO,
                     context.channel(),
-                    "came to nothing: the caller gave up, or does not take this node's certificate");
+                    "failed in the TLS handshake: the client aborted or does not trust this node's certificate");
             context.close();
             return;
         }
         LOG.info(
-                "the connection from {} ended: {}",
+                "Connection from {} closed: {}",
                 hello == null ? context.channel().remoteAddress() : link.displayName(hello.from()),
                 cause.toString());
         context.close();

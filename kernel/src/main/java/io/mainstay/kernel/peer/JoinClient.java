@@ -62,7 +62,7 @@ public final class JoinClient {
                     throw e;
                 }
                 if (attempt == MAX_ATTEMPTS) {
-                    throw new IOException("it ended the connection before it answered", e);
+                    throw new IOException("the node closed the connection before responding", e);
                 }
             }
         }
@@ -141,11 +141,11 @@ public final class JoinClient {
     private static ByteBuffer receive(DataInputStream in) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > MAX_RESPONSE_BYTES) {
-            throw new IOException("a frame of " + length + " bytes");
+            throw new IOException("invalid frame length: " + length + " bytes");
         }
         byte[] frame = in.readNBytes(length);
         if (frame.length < length) {
-            throw new IOException("the connection ended early");
+            throw new IOException("the connection was closed in the middle of a frame");
         }
         return ByteBuffer.wrap(frame);
     }
@@ -179,7 +179,7 @@ public final class JoinClient {
                 presentedFingerprint = JoinClient.fingerprint(ca);
                 if (fingerprint != null && !MessageDigest.isEqual(fingerprint, presentedFingerprint)) {
                     throw new CertificateException(
-                            "it belongs to another cluster than the one that the invitation is for");
+                            "the node belongs to another cluster than the join token");
                 }
                 chain[0].verify(ca.getPublicKey());
                 chain[0].checkValidity();
@@ -193,7 +193,7 @@ public final class JoinClient {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type)
                 throws CertificateException {
-            throw new CertificateException("nobody calls here");
+            throw new CertificateException("this trust manager does not accept clients");
         }
 
         @Override

@@ -155,7 +155,7 @@ final class OutboundPeerConnection {
         } catch (IOException e) {
             loop.execute(() -> onConnectFailed(e));
         } catch (RejectedExecutionException shutDown) {
-            LOG.debug("The link ended while {} was looked up", address);
+            LOG.debug("Link was closed while resolving {}", address);
         }
     }
 
@@ -207,7 +207,7 @@ final class OutboundPeerConnection {
     private void onConnectFailed(Throwable reason) {
         rejected = false;
         if (!closed) {
-            logFailureOnce("%s cannot be reached at %s: %s", reason.getMessage());
+            logFailureOnce("Cannot connect to %s at %s: %s", reason.getMessage());
             if (reason instanceof ConnectException && !(reason instanceof ConnectTimeoutException)) {
                 laneHandler.onConnectionRefused(node);
             }
@@ -233,7 +233,7 @@ final class OutboundPeerConnection {
         }
         established = new Established(channel, response.reads());
         endStartupGrace();
-        LOG.debug("connected to {} for {}", name.get(), lane);
+        LOG.debug("Connected to {} on lane {}", name.get(), lane);
         // Whoever ends connections as soon as they are made is not asked more and more often.
         loop.schedule(
                 () -> resetBackoffIfStable(channel), limits.maxBackoff().toMillis(), TimeUnit.MILLISECONDS);
@@ -301,14 +301,14 @@ final class OutboundPeerConnection {
                 return;
             }
             logFailureOnce(
-                    "%s does not talk at %s: %s",
-                    problem == null ? "something else answers there" : problem);
+                    "Handshake with %s at %s failed: %s",
+                    problem == null ? "the remote side is not a Mainstay node" : problem);
             context.close();
         }
 
         private @Nullable String validateHello(PeerHello response, Channel channel) {
             if (response.from() != node || !response.isCompatible()) {
-                return "node %d answers there, with versions %d to %d of the link"
+                return "the remote side is node %d and supports link versions %d to %d"
                         .formatted(response.from(), response.oldest(), response.newest());
             }
             return PeerTls.verifyPeer(channel, hello.apply(node).cluster(), node);
@@ -323,7 +323,7 @@ final class OutboundPeerConnection {
                 // call that is given up costs it the same again.
                 Duration timeout = established == null ? limits.handshakeTimeout() : limits.idleTimeout();
                 if (idleIntervals * limits.heartbeatInterval().toMillis() >= timeout.toMillis()) {
-                    LOG.info("the connection to {} is closed: it is silent", name.get());
+                    LOG.info("Closing the connection to {}: no response within the timeout", name.get());
                     context.close();
                 } else if (established != null) {
                     PeerFraming.sendHeartbeat(context);
@@ -340,9 +340,9 @@ final class OutboundPeerConnection {
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             if (cause.getCause() instanceof SSLException rejection) {
                 // One of both does not take the other's certificate: one that has ended, mostly.
-                logFailureOnce("%s does not talk at %s: %s", rejection.getMessage());
+                logFailureOnce("TLS handshake with %s at %s failed: %s", rejection.getMessage());
             } else {
-                LOG.info("the connection to {} ended: {}", name.get(), cause.toString());
+                LOG.info("Connection to {} closed: {}", name.get(), cause.toString());
             }
             context.close();
         }

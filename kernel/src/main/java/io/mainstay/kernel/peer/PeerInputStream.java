@@ -110,7 +110,7 @@ final class PeerInputStream extends InputStream {
 
     private static InterruptedIOException interrupted() {
         Thread.currentThread().interrupt();
-        return new InterruptedIOException("interrupted while another node was read");
+        return new InterruptedIOException("Interrupted while reading from another node");
     }
 
     /// Until the first piece is here nobody knows whether there is a second.
@@ -134,7 +134,7 @@ final class PeerInputStream extends InputStream {
         long totalSize = response.getLong();
         long expected = Math.min(PeerFileTransfer.CHUNK_BYTES, totalSize - position);
         if (size >= 0 && totalSize != size || response.remaining() != expected) {
-            throw new IOException("what is read from node " + node + " changed meanwhile");
+            throw new IOException("The data on node " + node + " changed while it was being read");
         }
         size = totalSize;
         position += expected;

@@ -86,7 +86,7 @@ public record PeerKeys(
             file.write(StandardCharsets.US_ASCII.encode(text.toString()), 0);
             file.sync();
         } catch (GeneralSecurityException e) {
-            throw new IOException("the certificate of this node cannot be written", e);
+            throw new IOException("Cannot write this node's peer certificate", e);
         }
         disk.rename(tempFile, FILE);
         disk.syncDirectory("");
@@ -131,7 +131,7 @@ public record PeerKeys(
             }
             return new PeerKeys(own, key, authority, others);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(disk.describe(FILE) + " is damaged: " + e.getMessage(), e);
+            throw new IOException(disk.describe(FILE) + " is corrupt: " + e.getMessage(), e);
         }
     }
 

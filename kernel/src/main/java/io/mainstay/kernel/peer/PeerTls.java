@@ -44,7 +44,7 @@ final class PeerTls {
                             .endpointIdentificationAlgorithm("")
                             .build();
         } catch (SSLException | IllegalArgumentException e) {
-            throw new IOException("the certificate of this node cannot be used: " + e, e);
+            throw new IOException("Cannot use this node's peer certificate: " + e, e);
         }
     }
 
@@ -72,9 +72,9 @@ final class PeerTls {
             return presented instanceof X509Certificate certificate
                             && PeerKeys.isIssuedTo(certificate, cluster, node)
                     ? null
-                    : "its certificate is not that of node " + node;
+                    : "the certificate was not issued to node " + node;
         } catch (SSLPeerUnverifiedException none) {
-            return "it shows no certificate";
+            return "no certificate was presented";
         }
     }
 }

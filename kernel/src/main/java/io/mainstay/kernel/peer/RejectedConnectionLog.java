@@ -35,8 +35,8 @@ final class RejectedConnectionLog {
         String host =
                 from.remoteAddress() instanceof InetSocketAddress address
                         ? address.getAddress().getHostAddress()
-                        : "a host that is gone";
-        String message = "a connection from %s %s".formatted(host, reason);
+                        : "an unknown host";
+        String message = "Connection from %s %s".formatted(host, reason);
         if (recentlyLogged.size() < MAX_LINES && recentlyLogged.add(message)) {
             LOG.atLevel(level).log(message);
             loop.schedule(() -> recentlyLogged.remove(message), SUPPRESSION_PERIOD.toMillis(), TimeUnit.MILLISECONDS);

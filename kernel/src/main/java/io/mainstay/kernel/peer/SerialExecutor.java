@@ -47,7 +47,7 @@ final class SerialExecutor {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("a task of {} failed", name, e);
+                LOG.error("Task on thread {} failed", name, e);
             }
         }
     }

@@ -138,7 +138,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     public synchronized InetSocketAddress listen(InetSocketAddress bind) throws IOException {
         if (tls == null && (bind.isUnresolved() || !bind.getAddress().isLoopbackAddress())) {
             throw new IOException(
-                    "nodes that do not prove who they are can be linked over loopback only, not over "
+                    "Without TLS, the peer port can listen on loopback only, not on "
                             + bind);
         }
         var bound =
@@ -161,7 +161,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException(
-                    "other nodes cannot be listened for on " + bind + ": " + bound.cause(),
+                    "Cannot listen for other nodes on " + bind + ": " + bound.cause(),
                     bound.cause());
         }
         if (listening != null) {
@@ -289,7 +289,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         if (lane == PeerLane.JOIN) {
             return new PeerHello(lane, PeerHello.NO_NODE, to, "");
         }
-        Self own = Check.present(self, "the link does not know its node yet");
+        Self own = Check.present(self, "the link has no node identity yet");
         return new PeerHello(lane, own.node, to, own.cluster);
     }
 
@@ -357,27 +357,27 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     /// Why that caller is refused, in a sentence; null if it is welcome.
     @Nullable String rejectionReason(PeerHello caller, @Nullable PeerLane lane, Channel channel) {
         if (!caller.isCompatible()) {
-            return "it speaks versions %d to %d of the link, this node %d to %d"
+            return "the caller supports link versions %d to %d, the receiving node %d to %d"
                     .formatted(caller.oldest(), caller.newest(), PeerHello.MIN_VERSION, PeerHello.MAX_VERSION);
         }
         if (lane == null) {
-            return "it wants something that this release does not know";
+            return "the caller requested a lane that the receiving node's release does not support";
         }
         if (lane == PeerLane.JOIN) {
-            return tls == null ? "this node has invited nobody" : null;
+            return tls == null ? "the receiving node has issued no invitation" : null;
         }
         Self own = self;
         if (own == null) {
-            return "this node is not ready yet";
+            return "the receiving node is not ready yet";
         }
         if (!caller.cluster().equals(own.cluster)) {
-            return "it belongs to another cluster";
+            return "the caller belongs to another cluster";
         }
         if (caller.to() != own.node) {
-            return "it looks for node " + caller.to() + ", and this is node " + own.node;
+            return "the caller expected node " + caller.to() + " but reached node " + own.node;
         }
         if (!peers.containsKey(caller.from())) {
-            return "node " + caller.from() + " is none of the cluster";
+            return "node " + caller.from() + " is not a member of the cluster";
         }
         return PeerTls.verifyPeer(channel, own.cluster, caller.from());
     }

@@ -87,7 +87,7 @@ public final class PeerRpc {
                 .exceptionally(
                         error -> {
                             LOG.error(
-                                    "An answer of {} was not taken",
+                                    "Failed to process an RPC response from {}",
                                     transport.displayName(node),
                                     error);
                             return null;
@@ -128,11 +128,11 @@ public final class PeerRpc {
             Registration<?, ?> registration = registrations.get(number);
             return registration == null
                     ? CompletableFuture.failedFuture(
-                            new IllegalArgumentException("question " + number + " is not known"))
+                            new IllegalArgumentException("RPC method " + number + " is not supported"))
                     : registration.handle(node, frame.slice());
         } catch (RuntimeException unreadable) {
             // Of another release, or a mistake of ours: no reason to stop answering others.
-            LOG.warn("A question of {} is not answered", transport.displayName(node), unreadable);
+            LOG.warn("Failed to handle an RPC request from {}", transport.displayName(node), unreadable);
             return CompletableFuture.failedFuture(unreadable);
         }
     }
@@ -140,7 +140,7 @@ public final class PeerRpc {
     private static ByteBuffer checkSize(ByteBuffer response) {
         if (response.remaining() > MAX_BYTES) {
             throw new IllegalStateException(
-                    "the answer has %d bytes, %d are allowed"
+                    "response of %d bytes exceeds the limit of %d bytes"
                             .formatted(response.remaining(), MAX_BYTES));
         }
         return response;

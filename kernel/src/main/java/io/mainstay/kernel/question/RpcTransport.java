@@ -26,7 +26,7 @@ public interface RpcTransport {
                 public CompletionStage<ByteBuffer> call(
                         int node, ByteBuffer request, Duration timeout) {
                     return CompletableFuture.failedFuture(
-                            new IllegalArgumentException("there is no node " + node));
+                            new IllegalArgumentException("unknown node " + node));
                 }
 
                 @Override

@@ -82,7 +82,7 @@ final class TimerRun {
             last.longs = new long[blockTimers * LONGS_PER_TIMER];
             blocks.add(last);
         }
-        long[] longs = Check.present(last.longs, "the block that grows");
+        long[] longs = Check.present(last.longs, "the open block is not on the heap");
         int at = last.count * LONGS_PER_TIMER;
         longs[at] = dueMs;
         longs[at + 1] = key;
@@ -98,7 +98,7 @@ final class TimerRun {
     void seal() {
         if (!blocks.isEmpty() && blocks.getLast().count < blockTimers) {
             Block last = blocks.getLast();
-            long[] longs = Check.present(last.longs, "the block that grows");
+            long[] longs = Check.present(last.longs, "the open block is not on the heap");
             offload(last, java.util.Arrays.copyOf(longs, last.count * LONGS_PER_TIMER));
         }
     }

@@ -232,6 +232,6 @@ class ClusterManagerTest {
         assertThat(alone.cluster.members().byNode()).containsOnlyKeys(2);
         await(() -> trustedCas("two").size() == 1);
         Node back = start("one", null);
-        assertThat(back.cluster.removed().get(60, TimeUnit.SECONDS)).contains("taken out");
+        assertThat(back.cluster.removed().get(60, TimeUnit.SECONDS)).contains("was removed");
     }
 }

@@ -109,7 +109,7 @@ class MembersMachineTest {
         apply(new Join("t", member(0, "b")));
         assertThat(apply(new Leave(2))).isEqualTo(new Done(member(2, "b")));
         assertRejected(apply(new Leave(2)), "no node 2");
-        assertRejected(apply(new Started(member(2, "b"))), "no member");
+        assertRejected(apply(new Started(member(2, "b"))), "no longer a member");
         assertRejected(apply(new Join("t", member(0, "b"))), "removed");
         apply(new Invite("u", 5_000));
         assertThat(apply(new Join("u", member(0, "d")))).isEqualTo(new Done(member(3, "d")));

@@ -188,7 +188,7 @@ class CommandBatcherTest {
         submit(batcher, chain, "late", true);
         group.completeNext();
 
-        String chainBroken = " A change before this one was not made; try again.";
+        String chainBroken = " Write rejected because an earlier pipelined write failed; retry.";
         assertThat(replies)
                 .containsExactly("create full", "delete" + chainBroken, "late" + chainBroken, "other done");
         assertThat(group.inFlight).isEmpty();

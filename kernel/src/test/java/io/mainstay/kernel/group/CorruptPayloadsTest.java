@@ -95,7 +95,7 @@ class CorruptPayloadsTest {
             try {
                 node = start(corrupt);
             } catch (IOException stateNeedsIt) {
-                assertThat(stateNeedsIt).hasMessageContaining("is damaged at byte");
+                assertThat(stateNeedsIt).hasMessageContaining("is corrupt at byte");
                 continue;
             }
             started++;

@@ -51,7 +51,7 @@ class FormatLevelTest {
                         ProposalOutcome.Rejected.class,
                         refused ->
                                 assertThat(refused.message())
-                                        .contains("waits for a later release"));
+                                        .contains("requires a later release"));
         assertThat(node.propose(2, 1)).isNotDone();
         node.settle();
         assertThat(node.role(2)).isEqualTo(RaftGroup.Role.LEADER);
@@ -59,7 +59,7 @@ class FormatLevelTest {
         node.kill();
         assertThat(node.groups.newerFormatError())
                 .isEqualTo(
-                        "raft group 1: it is written at format level %d, this program reads levels up to %d"
+                        "raft group 1: the data has format level %d, but this release supports levels up to %d"
                                 .formatted(LATER, FormatLevel.NEWEST));
         assertThat(node.groups.group(1).status().rebuilds()).isZero();
         assertThat(node.machines.get(1).publishedCount).isEqualTo(1);

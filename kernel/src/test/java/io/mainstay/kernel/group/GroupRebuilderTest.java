@@ -203,7 +203,7 @@ class GroupRebuilderTest {
         node.advance(Duration.ofSeconds(10));
         assertThat(node.role(1)).isEqualTo(Role.FENCED);
         assertThat(node.groups.group(1).status().rebuilds()).isEqualTo(2);
-        assertThat(logged("raft group 1 stays fenced: its entry at offset " + offset)).isOne();
+        assertThat(logged("Raft group 1 stays fenced: applying the entry at offset " + offset)).isOne();
         assertThat(node.groups.group(1).isPermanentlyFenced()).isTrue();
         int lines = logged.list.size();
         node.advance(Duration.ofMinutes(3));
@@ -223,8 +223,8 @@ class GroupRebuilderTest {
             node.iterate();
         }
         // Ten minutes: 1, 2, 4 ... 32 s, then once a minute.
-        assertThat(logged("raft group 1 is rebuilt in")).isBetween(10L, 16L);
-        assertThat(logged("is rebuilt in 60000 ms")).isPositive();
+        assertThat(logged("Raft group 1 will be rebuilt in")).isBetween(10L, 16L);
+        assertThat(logged("will be rebuilt in 60000 ms")).isPositive();
         node.logFaults.get(1).disarm();
         node.advance(Duration.ofSeconds(61));
         apply(1, 3);
@@ -238,7 +238,7 @@ class GroupRebuilderTest {
         node.settle();
         node.machines.get(1).faultInjector.arm(FaultInjector.Part.RESTORE);
         node.advance(INITIAL_BACKOFF);
-        assertThat(logged("raft group 1 could not be rebuilt")).isOne();
+        assertThat(logged("Raft group 1 could not be rebuilt")).isOne();
         assertThat(node.role(1)).isEqualTo(Role.FENCED);
         node.advance(Duration.ofSeconds(3));
         assertThat(node.role(1)).isEqualTo(Role.LEADER);
@@ -253,7 +253,7 @@ class GroupRebuilderTest {
         node.advance(Duration.ofMinutes(3));
         assertThat(caught.join()).isInstanceOf(ProposalOutcome.Unknown.class);
         assertThat(node.role(1)).isEqualTo(Role.FENCED);
-        assertThat(logged("is rebuilt in")).isZero();
+        assertThat(logged("will be rebuilt in")).isZero();
         assertThat(node.propose(2, 1).join())
                 .isInstanceOfSatisfying(
                         ProposalOutcome.Rejected.class,

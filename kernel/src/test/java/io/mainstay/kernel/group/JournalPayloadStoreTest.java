@@ -48,6 +48,6 @@ class JournalPayloadStoreTest {
         assertThat(payloads.oldestPosition(-1)).isEqualTo(-1);
         assertThatThrownBy(() -> payloads.read(650, 10))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("no bytes at address 650");
+                .hasMessageContaining("no payload at address 650");
     }
 }

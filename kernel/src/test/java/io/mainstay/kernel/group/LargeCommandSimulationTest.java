@@ -44,7 +44,7 @@ class LargeCommandSimulationTest {
     void newReplicasReceiveEveryChunk() {
         SimChecker.Counts total =
                 run(
-                        "newMembersReceiveEveryChunk",
+                        "newReplicasReceiveEveryChunk",
                         2,
                         4,
                         mix -> {
@@ -60,7 +60,7 @@ class LargeCommandSimulationTest {
         String failure =
                 SimulationRunner.firstFailure(
                         1, 1, () -> mix(_ -> {}), () -> new LargeWorkload(StartOnlyMachine::new));
-        assertThat(failure).contains("does not name a large body");
+        assertThat(failure).contains("does not report a large payload");
     }
 
     private static SimChecker.Counts run(

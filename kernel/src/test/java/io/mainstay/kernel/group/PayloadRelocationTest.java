@@ -221,7 +221,7 @@ class PayloadRelocationTest {
         String name = flip(damaged);
         writeTransientPayloads(1_500);
         assertThat(node.role(GROUP)).isEqualTo(RaftGroup.Role.LEADER);
-        assertThatThrownBy(this::check).hasMessageContaining(name).hasMessageContaining("damaged");
+        assertThatThrownBy(this::check).hasMessageContaining(name).hasMessageContaining("corrupt");
         assertThat(segments()).isGreaterThan(MAX_SEGMENTS);
         // Its queue is purged: it holds nothing any more.
         node.proposeToPayloadMachine(GROUP, PayloadMachine.remove(1));

@@ -64,7 +64,7 @@ class ProcessKillTest {
         try (BufferedReader out = process.inputReader()) {
             for (String line = out.readLine(); line != null; line = out.readLine()) {
                 // The log of the process goes the same way.
-                if (line.matches("Applied|Accepted|Refused|Unknown")) {
+                if (line.matches("Applied|Accepted|Rejected|Unknown")) {
                     lines.add(line);
                 }
                 if (lines.size() == wanted) {

@@ -19,7 +19,7 @@ class RaftSimulationTest {
     @Test
     void threeVotersLoseNothing() {
         SimulationRunner.run(
-                "kernel SimulationTest#threeVotersLoseNothing",
+                "kernel RaftSimulationTest#threeVotersLoseNothing",
                 10,
                 3,
                 FaultMix::allFaults,
@@ -30,7 +30,7 @@ class RaftSimulationTest {
     @Test
     void votersWhoseDriversSyncLoseNothing() {
         SimulationRunner.run(
-                "kernel SimulationTest#votersWhoseDriversSyncLoseNothing",
+                "kernel RaftSimulationTest#votersWhoseDriversSyncLoseNothing",
                 3,
                 3,
                 () -> FaultMix.allFaultsWith(mix -> mix.driversSync = true),
@@ -43,7 +43,7 @@ class RaftSimulationTest {
     void aClusterThatGrowsLosesNothing() {
         SimChecker.Counts total =
                 SimulationRunner.run(
-                        "kernel SimulationTest#aClusterThatGrowsLosesNothing",
+                        "kernel RaftSimulationTest#aClusterThatGrowsLosesNothing",
                         5,
                         4,
                         () ->
@@ -62,7 +62,7 @@ class RaftSimulationTest {
     void lostNodeIsReplaced() {
         SimChecker.Counts total =
                 SimulationRunner.run(
-                        "kernel SimulationTest#aLostMachineIsReplaced",
+                        "kernel RaftSimulationTest#lostNodeIsReplaced",
                         3,
                         4,
                         () ->
@@ -82,7 +82,7 @@ class RaftSimulationTest {
     void forwardedProposalsAreAppliedOnce() {
         SimChecker.Counts total =
                 SimulationRunner.run(
-                        "kernel SimulationTest#whatIsSubmittedAnywhereHappensOnce",
+                        "kernel RaftSimulationTest#forwardedProposalsAreAppliedOnce",
                         5,
                         3,
                         () ->
@@ -119,7 +119,7 @@ class RaftSimulationTest {
     @Test
     void nodeWithAnOlderEngineInteroperates() {
         SimulationRunner.run(
-                "kernel SimulationTest#aNodeWithAnOlderEngineIsUnderstood",
+                "kernel RaftSimulationTest#nodeWithAnOlderEngineInteroperates",
                 3,
                 3,
                 () -> FaultMix.allFaultsWith(mix -> mix.olderNode = 2),
@@ -147,7 +147,7 @@ class RaftSimulationTest {
     @Test
     void soleVoterLosesNothing() {
         SimulationRunner.run(
-                "kernel SimulationTest#aLoneVoterLosesNothing",
+                "kernel RaftSimulationTest#soleVoterLosesNothing",
                 10,
                 1,
                 FaultMix::allFaults,
@@ -160,7 +160,7 @@ class RaftSimulationTest {
     void soleVoterLosesMemoryWritesOnlyInAPowerCut() {
         SimChecker.Counts total =
                 SimulationRunner.run(
-                        "kernel SimulationTest#aLoneVoterRemembersUntilThePowerGoes",
+                        "kernel RaftSimulationTest#soleVoterLosesMemoryWritesOnlyInAPowerCut",
                         5,
                         1,
                         () ->
@@ -181,7 +181,7 @@ class RaftSimulationTest {
     void soleVoterNeverLosesRelocatedPayloads() {
         SimChecker.Counts total =
                 SimulationRunner.run(
-                        "kernel SimulationTest#bodiesThatAreMovedByALoneVoterAreNeverLost",
+                        "kernel RaftSimulationTest#soleVoterNeverLosesRelocatedPayloads",
                         5,
                         1,
                         RaftSimulationTest::manyPowerCuts,
@@ -194,7 +194,7 @@ class RaftSimulationTest {
     void votersNeverLoseRelocatedPayloads() {
         SimChecker.Counts total =
                 SimulationRunner.run(
-                        "kernel SimulationTest#bodiesThatAreMovedByVotersAreNeverLost",
+                        "kernel RaftSimulationTest#votersNeverLoseRelocatedPayloads",
                         3,
                         3,
                         FaultMix::allFaults,
@@ -209,7 +209,7 @@ class RaftSimulationTest {
     void payloadsAreTransferredWithSnapshots() {
         SimChecker.Counts total =
                 SimulationRunner.run(
-                        "kernel SimulationTest#bodiesTravelWithSnapshots",
+                        "kernel RaftSimulationTest#payloadsAreTransferredWithSnapshots",
                         3,
                         4,
                         RaftSimulationTest::growing,

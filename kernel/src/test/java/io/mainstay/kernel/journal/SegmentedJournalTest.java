@@ -140,7 +140,7 @@ class SegmentedJournalTest {
                                 SegmentedJournal.open(
                                         new JournalConfig(1 << 20, 0), RealPlatform.at(directory)))
                 .hasMessageContaining("journal.segment-bytes is 1048576")
-                .hasMessageContaining("leave the key out or set it to 65536");
+                .hasMessageContaining("remove the key or set it to 65536");
         List<String> seen = new ArrayList<>();
         open(seen).close();
         assertThat(seen).containsExactly("1:first");

@@ -167,7 +167,7 @@ class PeerCallsTest {
                     .hasMessageContaining(each.getValue());
         }
         assertThat(failure(one.calls().call(2, CallKind.CLUSTER, bytes(""), LONG)))
-                .hasMessageContaining("nobody answers");
+                .hasMessageContaining("no handler");
         assertThat(failure(one.calls().call(3, CallKind.PROBE, bytes(""), LONG)).reason())
                 .isEqualTo(Reason.UNREACHABLE);
         ByteBuffer large = ByteBuffer.allocate(TOO_LARGE);
@@ -180,7 +180,7 @@ class PeerCallsTest {
                 one.calls().call(2, CallKind.PROBE, bytes("wait"), LONG);
         await().atMost(LONG).until(() -> open.size() == 2);
         two.close();
-        assertThat(failure(waits)).hasMessageContaining("connection to node 2 ended");
+        assertThat(failure(waits)).hasMessageContaining("connection to node 2 was closed");
     }
 
     @Test
@@ -198,7 +198,7 @@ class PeerCallsTest {
             one.calls().call(2, CallKind.PROBE, bytes(""), LONG);
         }
         assertThat(failure(one.calls().call(2, CallKind.PROBE, bytes("one more"), LONG)))
-                .hasMessageContaining("1024 calls to node 2 wait already");
+                .hasMessageContaining("1024 calls to node 2 are already pending");
         never.complete(bytes(""));
         assertThat(text(callWhenConnected(one.calls(), "again"))).isEqualTo("again");
     }
@@ -256,7 +256,7 @@ class PeerCallsTest {
             assertThatThrownBy(stream::read).hasMessageContaining("no such file");
         }
         try (InputStream stream = files.open(3, CallKind.PROBE, bytes("file"), Duration.ZERO)) {
-            assertThatThrownBy(stream::read).hasMessageContaining("node 3 cannot be reached");
+            assertThatThrownBy(stream::read).hasMessageContaining("node 3 is unreachable");
         }
     }
 

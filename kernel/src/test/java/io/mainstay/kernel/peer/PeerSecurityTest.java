@@ -222,6 +222,6 @@ class PeerSecurityTest {
         Files.writeString(directory.resolve("peer.pem"), "-----BEGIN NOTHING-----");
         assertThatThrownBy(() -> PeerKeys.read(disk))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("peer.pem is damaged");
+                .hasMessageContaining("peer.pem is corrupt");
     }
 }

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 
 class RejectedConnectionLogTest {
 
-    private static final String EARLY = "is refused: this node is not ready yet";
+    private static final String EARLY = "was rejected: the receiving node is not ready yet";
 
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
     private final Logger log = (Logger) LoggerFactory.getLogger(RejectedConnectionLog.class);
@@ -75,12 +75,12 @@ class RejectedConnectionLogTest {
             call("127.0.0.1", port, EARLY);
         }
         call("127.0.0.2", 1, EARLY);
-        call("127.0.0.1", 21, "is refused: it belongs to {}");
+        call("127.0.0.1", 21, "was rejected: it belongs to {}");
         assertThat(lines())
                 .containsExactly(
-                        "a connection from 127.0.0.1 " + EARLY,
-                        "a connection from 127.0.0.2 " + EARLY,
-                        "a connection from 127.0.0.1 is refused: it belongs to {}");
+                        "Connection from 127.0.0.1 " + EARLY,
+                        "Connection from 127.0.0.2 " + EARLY,
+                        "Connection from 127.0.0.1 was rejected: it belongs to {}");
         loop.advanceTimeBy(61, TimeUnit.SECONDS);
         loop.runScheduledPendingTasks();
         call("127.0.0.1", 22, EARLY);
@@ -90,7 +90,7 @@ class RejectedConnectionLogTest {
     @Test
     void manyUntrustedClientsDoNotFloodTheLog() {
         for (int host = 1; host <= 2 * RejectedConnectionLog.MAX_LINES; host++) {
-            call("127.0.0." + host % 250, 1, "is refused: " + host);
+            call("127.0.0." + host % 250, 1, "was rejected: " + host);
         }
         assertThat(lines()).hasSize(RejectedConnectionLog.MAX_LINES);
     }

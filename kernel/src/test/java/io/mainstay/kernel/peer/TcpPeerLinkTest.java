@@ -313,15 +313,15 @@ class TcpPeerLinkTest {
         Map<PeerHello, String> refused =
                 Map.of(
                         RawPeer.hello(3, 2),
-                        "node 3 is none of the cluster",
+                        "node 3 is not a member of the cluster",
                         RawPeer.hello(1, 3),
-                        "it looks for node 3, and this is node 2",
+                        "the caller expected node 3 but reached node 2",
                         new PeerHello(PeerLane.RAFT, 1, 2, "others"),
                         "another cluster",
                         new PeerHello(7, 9, good.lane(), 1, 2, RawPeer.CLUSTER, good.reads()),
                         "versions 7 to 9",
                         new PeerHello(1, 1, (byte) 99, 1, 2, RawPeer.CLUSTER, good.reads()),
-                        "does not know");
+                        "does not support");
         for (var each : refused.entrySet()) {
             try (RawPeer caller = callTwo(two)) {
                 caller.send(each.getKey().encode());

@@ -49,7 +49,7 @@ final class FileAllocator {
             int closed = (int) libc(linker, "close", JAVA_INT, JAVA_INT).invokeExact(descriptor);
             return result == 0 && closed == 0;
         } catch (Throwable failure) {
-            throw new IllegalStateException("libc could not be called", failure);
+            throw new IllegalStateException("Cannot call libc to allocate disk space", failure);
         }
     }
 

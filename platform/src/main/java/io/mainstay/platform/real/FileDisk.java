@@ -75,7 +75,7 @@ public final class FileDisk implements Disk {
             try {
                 Files.setPosixFilePermissions(path, OWNER_ONLY);
             } catch (FileSystemException notOwner) {
-                LOG.debug("{} stays readable for others", path, notOwner);
+                LOG.debug("Cannot restrict the permissions of {}; it stays readable by other users", path, notOwner);
             }
         }
     }

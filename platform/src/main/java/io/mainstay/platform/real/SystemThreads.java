@@ -98,7 +98,7 @@ public final class SystemThreads implements Threads {
             try {
                 return work.getAsBoolean();
             } catch (RuntimeException e) {
-                LOG.error("{} failed", name, e);
+                LOG.error("Periodic task {} failed", name, e);
                 return true;
             }
         }
@@ -120,7 +120,7 @@ public final class SystemThreads implements Threads {
             try {
                 body.run();
             } catch (RuntimeException e) {
-                LOG.error("{} failed", name, e);
+                LOG.error("Thread {} failed", name, e);
             }
         };
     }
@@ -133,7 +133,7 @@ public final class SystemThreads implements Threads {
             LockSupport.unpark(thread);
             try {
                 if (thread != Thread.currentThread() && !thread.join(STOP_TIMEOUT)) {
-                    LOG.warn("thread {} did not end within {}", thread.getName(), STOP_TIMEOUT);
+                    LOG.warn("Thread {} did not stop within {}", thread.getName(), STOP_TIMEOUT);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

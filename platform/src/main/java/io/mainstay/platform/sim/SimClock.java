@@ -28,7 +28,7 @@ public final class SimClock implements Clock {
     /// Lets time pass; both clocks move. Never backwards.
     public synchronized void advance(Duration time) {
         if (time.isNegative()) {
-            throw new IllegalArgumentException("time does not run backwards: " + time);
+            throw new IllegalArgumentException("cannot advance the clock by a negative duration: " + time);
         }
         nanoTime += time.toNanos();
     }

@@ -32,9 +32,9 @@ record BackupRecordHeader(RecordType type, int group, long baseOffset, long last
                         .orElseThrow(
                                 () ->
                                         new IOException(
-                                                "the backup has records of a kind that this release does not know ("
+                                                "The backup contains a record type that is unknown to this release ("
                                                         + number
-                                                        + "): restore it with the release that made it, or a later one"));
+                                                        + "): restore it with the release that created it, or a later one"));
         return new BackupRecordHeader(
                 type, payload.getInt(), payload.getLong(), payload.getLong(), payload.getInt());
     }

@@ -93,7 +93,7 @@ public final class BackupRestorer {
     private static BackupHeader readHeader(BackupFrameReader frames, String name) throws IOException {
         BackupFrame first = frames.next();
         if (first.type() != BackupFrame.Type.HEAD) {
-            throw new IOException(name + " does not begin with what it is a backup of");
+            throw new IOException(name + " does not start with a backup header");
         }
         return BackupHeader.decode(first);
     }
@@ -111,13 +111,13 @@ public final class BackupRestorer {
         try (Closeable lock = platform.disk().tryLock("lock")) {
             if (lock == null) {
                 throw new IOException(
-                        "a node, or another restore, runs on %s".formatted(directory));
+                        "Data directory %s is in use by a node or another restore".formatted(directory));
             }
             clear(directory);
             long free = platform.disk().usableBytes();
             if (free < header.bytes()) {
                 throw new IOException(
-                        "%s needs about %,d MB, and the disk of %s has %,d MB free"
+                        "%s needs about %,d MB, but the disk of %s has only %,d MB free"
                                 .formatted(
                                         name,
                                         header.bytes() / 1_000_000,
@@ -143,7 +143,7 @@ public final class BackupRestorer {
         try (Stream<Path> entries = Files.list(directory)) {
             if (entries.anyMatch(each -> !IGNORED_ENTRIES.contains(each.getFileName().toString()))) {
                 throw new IOException(
-                        "%s is not empty: a backup is restored into a directory of its own (--data), and nothing is replaced"
+                        "%s is not empty, and a restore never overwrites files: choose an empty directory with --data"
                                 .formatted(directory));
             }
         }
@@ -171,7 +171,7 @@ public final class BackupRestorer {
             restoreFrames();
         } catch (JournalFullException | JournalFailedException failed) {
             throw new IOException(
-                    "the disk of %s is full or broken: %s"
+                    "The disk of %s is full or has failed: %s"
                             .formatted(disk.describe("journal"), failed.getMessage()),
                     failed);
         } finally {
@@ -211,7 +211,7 @@ public final class BackupRestorer {
             switch (frame.type()) {
                 case FILE -> writeFileChunk(frame.payload());
                 case RECORD -> appendRecord(frame.payload());
-                case HEAD, END, FAILED -> throw new IOException("the backup has a second head");
+                case HEAD, END, FAILED -> throw new IOException("The backup contains a second header");
             }
         }
         journal().flush();
@@ -229,7 +229,7 @@ public final class BackupRestorer {
             return;
         }
         if (!SAFE_FILE_NAME.matcher(name).matches()) {
-            throw new IOException("the backup has a file of an impossible name");
+            throw new IOException("The backup contains an invalid file name");
         }
         if (!name.equals(fileName)) {
             closeFile();
@@ -237,7 +237,7 @@ public final class BackupRestorer {
             fileName = name;
             directories.add(name.substring(0, Math.max(0, name.lastIndexOf('/'))));
         }
-        Check.present(file, "no file").write(payload, position);
+        Check.present(file, "no file is open").write(payload, position);
     }
 
     private void closeFile() throws IOException {
@@ -275,7 +275,7 @@ public final class BackupRestorer {
             opened = SegmentedJournal.open(new JournalConfig(header.segmentBytes(), 0), platform);
             opened.replay(
                     (type, group, baseOffset, lastOffset, epoch, recordEnd, bytes) ->
-                            Check.that(false, "a new journal has no records"));
+                            Check.that(false, "a new journal must be empty"));
             journal = opened;
         }
         return opened;

@@ -116,14 +116,14 @@ public final class BackupScheduler implements AutoCloseable {
             List<Path> backups = listBackups();
             if (backups.isEmpty() || createdAt(backups.getLast()).isBefore(lastDue(now))) {
                 Path file = createBackup(now);
-                LOG.info("a backup was made: {}, {} bytes", file, Files.size(file));
+                LOG.info("Created backup {} ({} bytes)", file, Files.size(file));
                 removeOld();
             }
             failure = "";
         } catch (IOException | RuntimeException e) {
             failure = String.valueOf(e.getMessage());
             nextAttempt = now.plus(RETRY_DELAY);
-            LOG.warn("the backup that was due could not be made in {}: {}", plan.directory(), failure);
+            LOG.warn("Scheduled backup to {} failed: {}", plan.directory(), failure);
         }
     }
 

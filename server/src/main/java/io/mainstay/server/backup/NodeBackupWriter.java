@@ -73,8 +73,8 @@ public final class NodeBackupWriter implements NodeBackup {
                             } catch (IOException e) {
                                 failure = e;
                             } catch (RuntimeException | Error e) {
-                                LOG.error("a backup failed", e);
-                                failure = new IOException("the backup failed: " + e, e);
+                                LOG.error("Backup failed", e);
+                                failure = new IOException("Backup failed: " + e, e);
                             }
                             onDone.accept(failure);
                         });
@@ -86,7 +86,7 @@ public final class NodeBackupWriter implements NodeBackup {
         if (!groups.isStandalone()) {
             if (groups.hosted(GroupKind.QUEUES).isEmpty()) {
                 throw new IOException(
-                        "this node has no copy of the cluster's queues: make the backup at one that has, 'mainstay cluster status --groups' names it");
+                        "This node has no data replicas: run the backup on a node that has them ('mainstay cluster status --groups' lists them)");
             }
             try {
                 groups.awaitCaughtUp(CATCH_UP_TIMEOUT);
@@ -123,7 +123,7 @@ public final class NodeBackupWriter implements NodeBackup {
             throw e.getCause();
         }
         frames.write(BackupFrame.Type.END);
-        LOG.info("a backup was made of the journal up to position {}", end);
+        LOG.info("Backup written up to journal position {}", end);
     }
 
     private BackupHeader header() {
@@ -160,7 +160,7 @@ public final class NodeBackupWriter implements NodeBackup {
             try {
                 if (journal.isFull()) {
                     throw new IOException(
-                            "the disk of the node became full while the backup was made, which keeps old files of the journal: free space (disk.watermark-bytes), and make it again");
+                            "The disk became full during the backup, which retains old journal segments: free disk space (disk.watermark-bytes) and retry");
                 }
                 frames.write(
                         BackupFrame.Type.RECORD,

@@ -28,14 +28,14 @@ import java.util.concurrent.TimeUnit;
 @Command(
         name = "up",
         description = {
-            "Runs a cluster on this machine, to try it: each node is a process of its own, with ports 100 apart. Ctrl-C ends all of them.",
-            "The same line again starts the same nodes."
+            "Runs a trial cluster on this machine: one process per node, with ports 100 apart. Ctrl-C stops all nodes.",
+            "Running the same command again restarts the same nodes."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay cluster up --nodes 3 --data ./try",
-            "  kill $(cat ./try/node-2.pid)                   the others go on",
-            "  mainstay start --data ./try/node-2 --config ./try/node-2.yaml    and it comes back"
+            "  kill $(cat ./try/node-2.pid)                   the others keep running",
+            "  mainstay start --data ./try/node-2 --config ./try/node-2.yaml    restart the node"
         })
 public final class ClusterUpCommand implements Callable<Integer> {
 
@@ -46,20 +46,20 @@ public final class ClusterUpCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "How many, 1 to " + MAX_NODES + " (default 3).")
+            description = "Number of nodes, 1 to " + MAX_NODES + " (default 3).")
     private int nodes;
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
             defaultValue = "mainstay-cluster",
-            description = "Gets a directory, a log and a configuration for each node.")
+            description = "Directory for the data, log and configuration of each node.")
     private Path data = Path.of("");
 
     @Option(
             names = "-X",
             paramLabel = "KEY=VALUE",
-            description = "Sets one key of every node. May be repeated.")
+            description = "Sets one key on every node. May be repeated.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(
@@ -164,7 +164,7 @@ public final class ClusterUpCommand implements Callable<Integer> {
             return;
         }
         PrintWriter out = spec.commandLine().getOut();
-        out.println("A cluster of " + all.size() + " is ready. Ctrl-C ends it.");
+        out.println("A cluster of " + all.size() + " is ready. Press Ctrl-C to stop it.");
         out.println();
         TextTable table = new TextTable("node", "console", "eureka", "amqp", "process", "log");
         for (LocalNodeProcess node : all) {
@@ -182,7 +182,7 @@ public final class ClusterUpCommand implements Callable<Integer> {
         out.println("Next:");
         String server = all.getFirst().addresses().get("http");
         out.println("  mainstay cluster status --server " + server);
-        out.println("  kill a process, and look again at another node");
+        out.println("  kill a process, then check the status on another node");
         out.flush();
     }
 }

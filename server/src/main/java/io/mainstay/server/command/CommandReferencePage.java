@@ -16,8 +16,8 @@ public final class CommandReferencePage {
                         """
                         # Commands
 
-                        Made from the help of the commands; a test holds it up to date. `demo`, `test` and `bench` belong to the
-                        script `./mainstay` and have a `--help` of their own.
+                        Generated from the help texts of the commands; a test keeps it up to date. `demo`, `test` and `bench` belong to the
+                        script `./mainstay` and have their own `--help`.
                         """);
         add(page, root);
         return page.toString();

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "completion",
         description =
-                "Prints a completion script for bash or zsh. Names of queues, services and the like are asked of the node.",
+                "Prints a completion script for bash or zsh. Names of queues, services and other objects are fetched from the node.",
         footerHeading = "%nExamples:%n",
         footer = {"  source <(mainstay completion bash)", "  source <(mainstay completion zsh)"})
 public final class CompletionCommand implements Runnable {
@@ -52,7 +52,7 @@ public final class CompletionCommand implements Runnable {
     @Override
     public void run() {
         if (!shell.equals("bash") && !shell.equals("zsh")) {
-            throw new CliException(ExitCode.USAGE, "\"" + shell + "\" is not allowed: bash or zsh");
+            throw new CliException(ExitCode.USAGE, "\"" + shell + "\" is not a supported shell: use bash or zsh");
         }
         if (spec != null) {
             spec.commandLine()

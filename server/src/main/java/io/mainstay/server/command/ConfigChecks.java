@@ -44,9 +44,9 @@ final class ConfigChecks {
         return config.isExposed()
                 ? DoctorFinding.warn(
                         "bind",
-                        config.bind() + " can be reached from other machines",
-                        "Users are needed then ('mainstay user init'); or bind to 127.0.0.1.")
-                : DoctorFinding.ok("bind", config.bind() + " can be reached from this machine only");
+                        config.bind() + " is reachable from other machines",
+                        "Create a user ('mainstay user init'), or bind to 127.0.0.1.")
+                : DoctorFinding.ok("bind", config.bind() + " is reachable only from this machine");
     }
 
     /// @param now what the end of the certificate is compared with
@@ -56,7 +56,7 @@ final class ConfigChecks {
             return config.isExposed()
                     ? DoctorFinding.warn(
                             "tls",
-                            "passwords travel in the clear",
+                            "passwords are sent in clear text",
                             "Set tls.certificate and tls.key.")
                     : DoctorFinding.ok("tls", "off, and not needed on loopback");
         }
@@ -66,22 +66,22 @@ final class ConfigChecks {
                                 DoctorFinding.bad(
                                         "tls",
                                         problem,
-                                        "Give a PEM certificate and its key in PKCS #8, readable by this user."))
+                                        "Provide a PEM certificate and its PKCS #8 key, both readable by this user."))
                 .orElseGet(() -> TlsFileValidator.certificateExpiry(tls).map(expiry -> checkExpiry(expiry, now)).orElse(TLS_ON));
     }
 
     static DoctorFinding checkExpiry(Instant expiry, Instant now) {
-        String fix = "Renew the certificate and start the node again.";
+        String fix = "Renew the certificate and restart the node.";
         if (expiry.isBefore(now)) {
-            return DoctorFinding.bad("tls", "the certificate ended at " + expiry, fix);
+            return DoctorFinding.bad("tls", "the certificate expired at " + expiry, fix);
         }
         return expiry.isBefore(now.plus(EXPIRY_WARNING))
                 ? DoctorFinding.warn(
                         "tls",
-                        "the certificate ends at %s, within %d days"
+                        "the certificate expires at %s, within %d days"
                                 .formatted(expiry, EXPIRY_WARNING.toDays()),
                         fix)
-                : DoctorFinding.ok("tls", "on; the certificate ends at " + expiry);
+                : DoctorFinding.ok("tls", "on; the certificate expires at " + expiry);
     }
 
     static DoctorFinding checkConsole(NodeConfig config) {
@@ -97,7 +97,7 @@ final class ConfigChecks {
     static DoctorFinding checkPort(String name, String bind, int port) {
         String id = "port-" + name;
         if (port == 0) {
-            return DoctorFinding.ok(id, "a free one");
+            return DoctorFinding.ok(id, "any free port");
         }
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
@@ -107,7 +107,7 @@ final class ConfigChecks {
             return DoctorFinding.warn(
                     id,
                     bind + ":" + port + " cannot be bound: " + inUse.getMessage(),
-                    "If it is not this node that runs already, stop its owner or set "
+                    "Unless this node is already running, stop the process that uses the port or set "
                             + name
                             + ".port.");
         }

@@ -22,7 +22,7 @@ import java.io.PrintWriter;
 /// `mainstay config`
 @Command(
         name = "config",
-        description = "What can be set, what is set, and whether it is right.",
+        description = "Shows, validates and explains the configuration.",
         subcommands = {
             ConfigCommand.Show.class,
             ConfigCommand.Check.class,
@@ -55,7 +55,7 @@ public final class ConfigCommand {
         final PrintWriter out() {
             CommandSpec present = spec;
             if (present == null) {
-                throw new IllegalStateException("the command was not made by its command line");
+                throw new IllegalStateException("The command was not created by a CommandLine");
             }
             return present.commandLine().getOut();
         }
@@ -64,16 +64,16 @@ public final class ConfigCommand {
     /// `mainstay config show`
     @Command(
             name = "show",
-            description = "Shows what is set; with --effective also the defaults.",
+            description = "Shows the keys that are set; with --effective also the defaults.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay config show --effective --origin"})
     static final class Show extends LocalSubcommand {
         @Mixin private ConfigOptions options = new ConfigOptions();
 
-        @Option(names = "--effective", description = "Every key, not only those that are set.")
+        @Option(names = "--effective", description = "Includes keys that have their default value.")
         private boolean effective;
 
-        @Option(names = "--origin", description = "Where each value comes from.")
+        @Option(names = "--origin", description = "Shows the source of each value.")
         private boolean origin;
 
         @Override
@@ -103,7 +103,7 @@ public final class ConfigCommand {
     @Command(
             name = "check",
             description =
-                    "Says all that a start would refuse, without starting; exit code 2 if there is anything. Reads the journal of a node that does not run.",
+                    "Reports every problem that would prevent a start, without starting; exit code 2 if there is any. Also verifies the journal if the node is stopped.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay config check --config mainstay.yaml"})
     static final class Check extends LocalSubcommand {
@@ -117,8 +117,8 @@ public final class ConfigCommand {
             }
             out().println(
                             result.running()
-                                    ? "The configuration is right. A node runs with its data directory, so ports and journal were not looked at."
-                                    : "The configuration is right.");
+                                    ? "The configuration is valid. A node is running on the data directory, so the ports and the journal were not checked."
+                                    : "The configuration is valid.");
             out().flush();
         }
     }
@@ -130,7 +130,7 @@ public final class ConfigCommand {
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay config explain http.port"})
     static final class Explain extends LocalSubcommand {
-        @Parameters(paramLabel = "KEY", description = "The key.")
+        @Parameters(paramLabel = "KEY", description = "The configuration key.")
         private String key = "";
 
         @Override

@@ -24,34 +24,34 @@ final class ConfigOptions {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Where the node keeps everything; the same as -X data.dir=DIR.")
+            description = "Data directory of the node; the same as -X data.dir=DIR.")
     private @Nullable String data;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:MAINSTAY_CONFIG}",
-            description = "YAML file (MAINSTAY_CONFIG; default mainstay.yaml here, if it exists).")
+            description = "YAML file (MAINSTAY_CONFIG; default ./mainstay.yaml, if it exists).")
     private @Nullable Path file;
 
     @Option(
             names = "--join",
             paramLabel = "HOST:PORT",
             description =
-                    "A node of the cluster that an empty directory joins; the same as -X cluster.join=HOST:PORT.")
+                    "Any node of the cluster to join with an empty data directory; the same as -X cluster.join=HOST:PORT.")
     private @Nullable String join;
 
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
             description =
-                    "What 'mainstay cluster invite' printed there; the same as -X cluster.token=TOKEN.")
+                    "Join token printed by 'mainstay cluster invite'; the same as -X cluster.token=TOKEN.")
     private @Nullable String token;
 
     @Option(
             names = "-X",
             paramLabel = "KEY=VALUE",
-            description = "Sets one key; goes before environment and file. May be repeated.")
+            description = "Sets one key; overrides the environment and the file. May be repeated.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     /// Sets a key as `-X` does, for a flag of one command.

@@ -50,7 +50,7 @@ final class DataDirectoryDiscarder {
         }
         Closeable lock = platform.disk().tryLock(LOCK);
         if (lock == null) {
-            throw new IOException("another node runs on the data directory " + directory);
+            throw new IOException("Another node is running on the data directory " + directory);
         }
         try (lock) {
             // A crash in between leaves a directory on which no node starts, and the same line goes
@@ -68,7 +68,7 @@ final class DataDirectoryDiscarder {
             }
             ClusterDirectory.clearRemoved(platform.disk());
             LOG.warn(
-                    "what was in the data directory is in {} from here on: delete it when nobody needs it",
+                    "Moved the old contents of the data directory to {}: delete it when it is no longer needed",
                     target);
         }
     }

@@ -45,11 +45,11 @@ final class DiskChecks {
 
     static DoctorFinding checkWritable(Path directory, Path existing) {
         return Files.isDirectory(existing) && Files.isWritable(existing)
-                ? DoctorFinding.ok("data-dir", directory + " can be written")
+                ? DoctorFinding.ok("data-dir", directory + " is writable")
                 : DoctorFinding.bad(
                         "data-dir",
-                        directory + " cannot be written",
-                        "Make it belong to the user of the node, or choose another data.dir.");
+                        directory + " is not writable",
+                        "Make the node's user its owner, or choose another data.dir.");
     }
 
     static DoctorFinding checkSpace(long freeBytes, long watermarkBytes, long segmentBytes) {
@@ -57,13 +57,13 @@ final class DiskChecks {
         if (freeBytes <= watermarkBytes) {
             return DoctorFinding.bad(
                     "disk-space",
-                    free + ": below the watermark, writes are refused",
-                    "Free space, or lower disk.watermark-bytes.");
+                    free + ": below the watermark, so writes are rejected",
+                    "Free disk space, or lower disk.watermark-bytes.");
         }
         return freeBytes - watermarkBytes < 4 * segmentBytes
                 ? DoctorFinding.warn(
                         "disk-space",
-                        free + ": few journal files fit above the watermark",
+                        free + ": room for only a few journal segments above the watermark",
                         "Free space on the disk of data.dir.")
                 : DoctorFinding.ok("disk-space", free);
     }
@@ -74,7 +74,7 @@ final class DiskChecks {
                 ? DoctorFinding.ok("disk-sync", cause)
                 : DoctorFinding.warn(
                         "disk-sync",
-                        cause + "; each change waits for one",
+                        cause + "; every change waits for one",
                         "Put data.dir on a local SSD.");
     }
 

@@ -27,7 +27,7 @@ import java.util.concurrent.Callable;
 /// `mainstay doctor`: looks at this machine and the configuration before a node suffers from them.
 @Command(
         name = "doctor",
-        description = "Checks machine and configuration; exit code 1 if something is bad.",
+        description = "Checks the machine and the configuration; exit code 1 if a check fails.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay doctor",
@@ -43,14 +43,14 @@ public final class DoctorCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FORM",
             defaultValue = "table",
-            description = "Form of the output: ${COMPLETION-CANDIDATES} (default table).")
+            description = "Output format: ${COMPLETION-CANDIDATES} (default table).")
     private OutputFormat format = OutputFormat.TABLE;
 
     @Option(
             names = "--warm-up",
             hidden = true,
             description =
-                    "Runs through what commands and a node need, so that a cache of classes can be made.")
+                    "Runs common commands and a node, to record the AOT class cache.")
     private boolean warmUp;
 
     @Option(

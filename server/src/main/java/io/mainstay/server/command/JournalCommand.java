@@ -29,7 +29,7 @@ import java.util.concurrent.Callable;
 /// `mainstay journal`: looks into the files of a node that is stopped; changes nothing.
 @Command(
         name = "journal",
-        description = "The journal of a stopped node; nothing is changed.",
+        description = "Inspects the journal of a stopped node (read-only).",
         subcommands = {JournalCommand.Verify.class, JournalCommand.Stats.class},
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
@@ -52,7 +52,7 @@ public final class JournalCommand {
                 corrupt.getMessage()
                         + ". 'mainstay journal verify --data "
                         + config.dataDir()
-                        + "' lists all that is damaged.",
+                        + "' lists all corrupt ranges.",
                 corrupt);
     }
 
@@ -70,7 +70,7 @@ public final class JournalCommand {
                 names = {"-o", "--output"},
                 paramLabel = "FORM",
                 defaultValue = "table",
-                description = "Form of the output: ${COMPLETION-CANDIDATES} (default table).")
+                description = "Output format: ${COMPLETION-CANDIDATES} (default table).")
         private OutputFormat format = OutputFormat.TABLE;
 
         @Option(
@@ -86,9 +86,9 @@ public final class JournalCommand {
             if (!Files.isDirectory(data)) {
                 throw new CliException(
                         ExitCode.NOT_FOUND,
-                        "there is no data directory "
+                        "Data directory "
                                 + data
-                                + ": name the one of 'mainstay start' with --data.");
+                                + " does not exist: pass the same --data as for 'mainstay start'.");
             }
             try {
                 VerifyReport report = JournalVerifier.verify(new FileDisk(data));
@@ -105,7 +105,7 @@ public final class JournalCommand {
                 return report.isIntact() ? ExitCode.OK : ExitCode.FAILED;
             } catch (IOException e) {
                 throw new CliException(
-                        ExitCode.FAILED, "the journal cannot be read: " + e.getMessage(), e);
+                        ExitCode.FAILED, "Cannot read the journal: " + e.getMessage(), e);
             }
         }
 
@@ -151,7 +151,7 @@ public final class JournalCommand {
     /// `mainstay journal verify`
     @Command(
             name = "verify",
-            description = "Reads every record; exit code 1 if something durable is damaged.",
+            description = "Reads every record; exit code 1 if durable data is corrupt.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay journal verify --data mainstay-data"})
     static final class Verify extends JournalSubcommand {
@@ -159,12 +159,12 @@ public final class JournalCommand {
         void print(VerifyReport report, PrintWriter out) {
             if (report.isIntact()) {
                 out.println(
-                        "The journal is intact: %d records in %d files, %d bytes behind the last mark."
+                        "The journal is intact: %d records in %d files, %d bytes after the last sync mark."
                                 .formatted(
                                         report.records(), report.segments(), report.tailBytes()));
                 return;
             }
-            out.println("The journal is damaged; what was durable there cannot be read:");
+            out.println("The journal is corrupt; these durable ranges cannot be read:");
             TextTable table = new TextTable("position", "file", "from", "to", "reason");
             for (VerifyReport.Corruption damage : report.corruptions()) {
                 table.row(
@@ -181,7 +181,7 @@ public final class JournalCommand {
     /// `mainstay journal stats`
     @Command(
             name = "stats",
-            description = "Counts files, records and what each raft group has there.",
+            description = "Shows the number of files and records, and the totals of each raft group.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay journal stats --data mainstay-data"})
     static final class Stats extends JournalSubcommand {
@@ -196,8 +196,8 @@ public final class JournalCommand {
                                     report.firstPosition(),
                                     report.end(),
                                     report.cleanStop()
-                                            ? "stopped in order"
-                                            : "not stopped in order"));
+                                            ? "clean shutdown"
+                                            : "unclean shutdown"));
             TextTable table = new TextTable("group", "records", "batches", "bytes", "last offset");
             for (VerifyReport.GroupCount group : report.groups()) {
                 table.row(

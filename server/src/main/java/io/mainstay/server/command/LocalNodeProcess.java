@@ -143,7 +143,7 @@ final class LocalNodeProcess {
             }
             Process running = process;
             if (running == null || !running.isAlive()) {
-                throw new IOException(name + " did not start; the end of " + log() + " says why");
+                throw new IOException(name + " failed to start; see the end of " + log() + " for the reason");
             }
             TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
         }

@@ -34,7 +34,7 @@ final class MachineChecks {
     static DoctorFinding checkJdk(int feature) {
         return feature >= 25
                 ? DoctorFinding.ok("jdk", "Java " + feature)
-                : DoctorFinding.bad("jdk", "Java " + feature + " is too old", "Install a JDK 25.");
+                : DoctorFinding.bad("jdk", "Java " + feature + " is too old", "Install JDK 25.");
     }
 
     static DoctorFinding checkHeap(long bytes) {
@@ -42,7 +42,7 @@ final class MachineChecks {
         return bytes >= MIN_HEAP_BYTES
                 ? DoctorFinding.ok("heap", size)
                 : DoctorFinding.warn(
-                        "heap", size + " is little", "Set MAINSTAY_JAVA_OPTS=-Xmx512m or more.");
+                        "heap", size + " is too small", "Set MAINSTAY_JAVA_OPTS=-Xmx512m or more.");
     }
 
     static DoctorFinding checkProcessors(int count) {
@@ -50,8 +50,8 @@ final class MachineChecks {
                 ? DoctorFinding.ok("processors", count + " processors")
                 : DoctorFinding.warn(
                         "processors",
-                        "one processor: network and disk wait for each other",
-                        "Give the node two processors.");
+                        "only one processor: network and disk I/O delay each other",
+                        "Give the node at least two processors.");
     }
 
     /// @param limits content of /proc/self/limits, empty where there is none
@@ -66,17 +66,17 @@ final class MachineChecks {
                 ? DoctorFinding.ok("open-files", limit + " open files allowed")
                 : DoctorFinding.warn(
                         "open-files",
-                        "only " + limit + " open files allowed; each connection takes one",
-                        "Raise it: ulimit -n 65536, or LimitNOFILE= of the service.");
+                        "only " + limit + " open files allowed; each connection needs one",
+                        "Raise the limit: ulimit -n 65536, or LimitNOFILE= in the systemd unit.");
     }
 
     static DoctorFinding checkClock(Instant now) {
         return now.isAfter(EARLIEST_VALID_TIME)
-                ? DoctorFinding.ok("clock", "the clock says " + now.truncatedTo(ChronoUnit.SECONDS))
+                ? DoctorFinding.ok("clock", "the system time is " + now.truncatedTo(ChronoUnit.SECONDS))
                 : DoctorFinding.bad(
                         "clock",
-                        "the clock says " + now + ", which is before this program was made",
-                        "Set the clock and let NTP keep it.");
+                        "the system time is " + now + ", which is before this program was built",
+                        "Set the clock and enable NTP.");
     }
 
     static DoctorFinding checkEncoding(String charset) {
@@ -84,7 +84,7 @@ final class MachineChecks {
                 ? DoctorFinding.ok("encoding", charset)
                 : DoctorFinding.warn(
                         "encoding",
-                        "text is read as " + charset,
+                        "the default charset is " + charset,
                         "Start Java without -Dfile.encoding.");
     }
 

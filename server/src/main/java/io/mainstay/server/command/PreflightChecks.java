@@ -68,9 +68,9 @@ final class PreflightChecks {
             socket.bind(new InetSocketAddress(InetAddress.getByName(config.bind()), 0));
             return true;
         } catch (UnknownHostException unknown) {
-            problems.add("bind: there is no address of the name " + config.bind());
+            problems.add("bind: cannot resolve host name " + config.bind());
         } catch (IOException notLocal) {
-            problems.add("bind: %s is no address of this machine".formatted(config.bind()));
+            problems.add("bind: %s is not an address of this machine".formatted(config.bind()));
         }
         return false;
     }
@@ -90,7 +90,7 @@ final class PreflightChecks {
             socket.bind(new InetSocketAddress(InetAddress.getByName(config.bind()), port));
         } catch (IOException inUse) {
             problems.add(
-                    "%s: %s:%d cannot be listened on: %s"
+                    "%s: cannot listen on %s:%d: %s"
                             .formatted(key, config.bind(), port, inUse.getMessage()));
         }
     }
@@ -101,7 +101,7 @@ final class PreflightChecks {
         if (!initialized) {
             if (config.isExposed()) {
                 problems.add(
-                        "bind: other machines can reach %s, and there are no users yet: 'mainstay user init' makes the first"
+                        "bind: %s is reachable from other machines, but there are no users yet: create the first with 'mainstay user init'"
                                 .formatted(config.bind()));
             }
             return;
@@ -126,7 +126,7 @@ final class PreflightChecks {
         }
         if (!journal.isIntact()) {
             problems.add(
-                    "data.dir: the journal is damaged; 'mainstay journal verify --data %s' says where"
+                    "data.dir: the journal is corrupt; run 'mainstay journal verify --data %s' for details"
                             .formatted(directory));
         }
     }

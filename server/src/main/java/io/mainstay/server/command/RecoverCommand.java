@@ -26,24 +26,24 @@ import java.util.concurrent.Callable;
 @Command(
         name = "recover",
         description = {
-            "Goes on with one node where a majority of the cluster is gone for good: makes it the only node of a new cluster, which others can join.",
-            "The node must be stopped. Without --yes nothing is changed: it says what the node has, and what may be lost."
+            "Recovers from the permanent loss of a majority: makes this node the only member of a new cluster, which other nodes can join.",
+            "The node must be stopped. Without --yes, only reports what the node has and what may be lost."
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay cluster recover --data /var/lib/mainstay          on each node that is left",
-            "  mainstay cluster recover --data /var/lib/mainstay --yes    on the one with most",
+            "  mainstay cluster recover --data /var/lib/mainstay          on each surviving node",
+            "  mainstay cluster recover --data /var/lib/mainstay --yes    on the one with the most entries",
             "",
-            "Nodes of the old cluster that come back after all end with a sentence, and can join with --discard."
+            "A node of the old cluster that returns later exits with an error, and can rejoin with --discard."
         })
 public final class RecoverCommand implements Callable<Integer> {
 
     @Mixin private ConfigOptions options = new ConfigOptions();
 
-    @Option(names = "--yes", description = "Does it.")
+    @Option(names = "--yes", description = "Performs the recovery.")
     private boolean yes;
 
-    @Option(names = "--dry-run", description = "Changes nothing, also with --yes.")
+    @Option(names = "--dry-run", description = "Changes nothing, even with --yes.")
     private boolean dryRun;
 
     @Option(
@@ -63,14 +63,14 @@ public final class RecoverCommand implements Callable<Integer> {
             ClusterRecovery.Survivor survivor = ClusterRecovery.inspect(config);
             print(describePlan(config, survivor));
             if (dryRun || !yes) {
-                print("", "Nothing was changed. The same line with --yes does it.");
+                print("", "Nothing was changed. Repeat the command with --yes to recover.");
                 return ExitCode.OK;
             }
             for (Map.Entry<Integer, String> other : survivor.others().entrySet()) {
                 if (ClusterDirectory.isListening(other.getValue())) {
                     throw new CliException(
                             ExitCode.CONFLICT,
-                            "nothing was changed: %s answers at %s, so it is not gone. Start this node, and they may find each other; or stop that one first"
+                            "Nothing was changed: %s is still reachable at %s. Start this node so that the two can reconnect, or stop that node first"
                                     .formatted(
                                             NodeDisplayNames.display(survivor.names(), other.getKey()),
                                             other.getValue()));
@@ -79,14 +79,14 @@ public final class RecoverCommand implements Callable<Integer> {
             RestoreVerifier.Contents contents = ClusterRecovery.run(config);
             print(
                     "",
-                    "The node is a cluster of its own: %,d services with %,d instances, %,d queues with %,d messages, %,d users."
+                    "The node is now a single-node cluster: %,d services with %,d instances, %,d queues with %,d messages, %,d users."
                             .formatted(
                                     contents.services(),
                                     contents.instances(),
                                     contents.queues(),
                                     contents.messages(),
                                     contents.users()),
-                    "Start it as ever, and let others in with 'mainstay cluster invite'.");
+                    "Start it as usual, and add nodes with 'mainstay cluster invite'.");
             return ExitCode.OK;
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
@@ -95,18 +95,18 @@ public final class RecoverCommand implements Callable<Integer> {
 
     private static String[] describePlan(NodeConfig config, ClusterRecovery.Survivor survivor) {
         return new String[] {
-            "%s has %,d entries in its logs, the last of %s. It knew %d other nodes."
+            "%s has %,d log entries, the latest from %s. It knew %d other nodes."
                     .formatted(
                             config.dataDir(),
                             survivor.entries(),
                             survivor.lastEntryTime(),
                             survivor.others().size()),
             "",
-            "What may be lost:",
-            "- the last changes that the others took and this node had not heard of; of several nodes that are left recover the one with most entries",
+            "Possible data loss:",
+            "- the latest changes that were not yet replicated to this node; if several nodes survived, recover the one with the most entries",
             survivor.hasDataReplicas()
-                    ? "- what queues, topics and transactions got that have no copy here"
-                    : "- all messages, topics and transactions: they are on other nodes. Queues will be there, and empty"
+                    ? "- the data of queues, topics and transactions that have no replica on this node"
+                    : "- all messages, topics and transactions, which are stored on other nodes. The queues will exist but be empty"
         };
     }
 

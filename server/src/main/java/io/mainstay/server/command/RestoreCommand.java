@@ -33,14 +33,14 @@ import java.util.concurrent.Callable;
 @Command(
         name = "restore",
         description =
-                "Makes the data directory of a new node from a backup, and opens it once as a start would. Nothing that is there is replaced.",
+                "Creates the data directory of a new node from a backup, and verifies it with a trial start. Never overwrites existing data.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay restore mainstay.backup --data /srv/mainstay",
             "  sudo -u mainstay mainstay restore /backups/mainstay.backup --config /etc/mainstay/mainstay.yaml",
-            "  mainstay restore --check mainstay.backup       reads all of it and changes nothing",
+            "  mainstay restore --check mainstay.backup       verify the backup without restoring it",
             "",
-            "The node belongs to a new cluster: clients begin anew with it, and whatever happened after the backup is not in it."
+            "The restored node belongs to a new cluster: clients start over with it, and changes made after the backup are lost."
         })
 public final class RestoreCommand implements Callable<Integer> {
 
@@ -48,17 +48,17 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Mixin private ConfigOptions options = new ConfigOptions();
 
-    @Parameters(paramLabel = "FILE", description = "What 'mainstay backup' made.")
+    @Parameters(paramLabel = "FILE", description = "Backup file created by 'mainstay backup'.")
     private Path file = Path.of("");
 
-    @Option(names = "--check", description = "Only looks whether the backup is whole.")
+    @Option(names = "--check", description = "Only verifies that the backup is complete.")
     private boolean check;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORM",
             defaultValue = "table",
-            description = "Form of the output: ${COMPLETION-CANDIDATES} (default table).")
+            description = "Output format: ${COMPLETION-CANDIDATES} (default table).")
     private OutputFormat format = OutputFormat.TABLE;
 
     @Option(
@@ -78,7 +78,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
             if (check) {
                 BackupHeader header = BackupRestorer.verify(backup, name);
-                print(fields(header), "%s is whole: %s".formatted(name, describe(header)));
+                print(fields(header), "%s is complete: %s".formatted(name, describe(header)));
             } else {
                 NodeConfig config = options.load();
                 BackupHeader header = BackupRestorer.restoreInto(config.dataDir(), backup, name);
@@ -86,7 +86,7 @@ public final class RestoreCommand implements Callable<Integer> {
             }
             return ExitCode.OK;
         } catch (NoSuchFileException missing) {
-            throw new CliException(ExitCode.NOT_FOUND, "there is no file " + name, missing);
+            throw new CliException(ExitCode.NOT_FOUND, "File not found: " + name, missing);
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
         }
@@ -99,7 +99,7 @@ public final class RestoreCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED,
-                    "the backup is restored, but a node does not start on it: " + e.getMessage(),
+                    "The backup was restored, but a node cannot start on it: " + e.getMessage(),
                     e);
         }
         Map<String, Object> fields = fields(header);
@@ -115,7 +115,7 @@ public final class RestoreCommand implements Callable<Integer> {
         fields.put("jobs", contents.jobs());
         print(
                 fields,
-                "%s has %s: %,d queues with %,d messages, %,d services with %,d instances, %,d users, %,d topics.%s"
+                "%s now contains %s: %,d queues with %,d messages, %,d services with %,d instances, %,d users, %,d topics.%s"
                         .formatted(
                                 config.dataDir(),
                                 describe(header),
@@ -132,14 +132,14 @@ public final class RestoreCommand implements Callable<Integer> {
         if (contents.openTransactions() == 0 && contents.jobs() == 0) {
             return "";
         }
-        return ("%nA start resumes %,d open transactions and %,d jobs, which call your real services."
-                        + " If the original still runs, or to look first:%n"
+        return ("%nStarting the node resumes %,d open transactions and %,d jobs, which call your real services."
+                        + " If the original node is still running, or to inspect the data first:%n"
                         + "  mainstay start --data %s --pause-outgoing-calls")
                 .formatted(contents.openTransactions(), contents.jobs(), config.dataDir());
     }
 
     private static String describe(BackupHeader header) {
-        return "%s as it was at %s".formatted(header.node(), header.createdAt());
+        return "%s as of %s".formatted(header.node(), header.createdAt());
     }
 
     private static Map<String, Object> fields(BackupHeader header) {

@@ -28,7 +28,7 @@ import java.util.concurrent.Callable;
 /// `mainstay start`: a node in the foreground until SIGTERM or Ctrl-C.
 @Command(
         name = "start",
-        description = "Runs a node in the foreground; SIGTERM or Ctrl-C ends it in order.",
+        description = "Runs a node in the foreground; SIGTERM or Ctrl-C shuts it down gracefully.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay start",
@@ -44,19 +44,19 @@ public final class StartCommand implements Callable<Integer> {
     @Option(
             names = "--pause-outgoing-calls",
             description =
-                    "Calls no branch of a transaction and starts no job; the same as -X transactions.pause-outgoing-calls=true.")
+                    "Does not call transaction branches or start jobs; the same as -X transactions.pause-outgoing-calls=true.")
     private boolean pauseOutgoingCalls;
 
     @Option(
             names = "--ready-file",
             paramLabel = "FILE",
-            description = "Gets one JSON object with all addresses when the node is ready.")
+            description = "File to which the node writes all its addresses, as one JSON object, when it is ready.")
     private @Nullable Path readyFile;
 
     @Option(
             names = "--discard",
             description =
-                    "Puts aside what is in the data directory if it cannot go into the cluster that the node is to join: a cluster of its own, or what a removed node had.")
+                    "Moves the contents of the data directory aside if they cannot join the target cluster: the data of a standalone cluster or of a removed node.")
     private boolean discard;
 
     @Option(
@@ -116,7 +116,7 @@ public final class StartCommand implements Callable<Integer> {
         PrintWriter out = present.commandLine().getOut();
         out.println("Mainstay " + BuildInfo.current() + " is ready.");
         out.println();
-        TextTable table = new TextTable("head", "address");
+        TextTable table = new TextTable("listener", "address");
         addresses.forEach(table::row);
         table.print(out);
         out.println();

@@ -63,7 +63,7 @@ final class SystemdNotifier {
         try (Arena arena = Arena.ofConfined()) {
             send(arena, path, state.getBytes(StandardCharsets.UTF_8));
         } catch (Throwable failure) {
-            throw new IllegalStateException("libc could not be called", failure);
+            throw new IllegalStateException("Cannot call libc to notify systemd", failure);
         }
     }
 

@@ -29,14 +29,14 @@ import java.util.concurrent.Callable;
 @Command(
         name = "init",
         description =
-                "Makes the first user, an admin, in the data directory of a node that does not run.",
+                "Creates the first user, an admin, in the data directory of a stopped node.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay user init --data /var/lib/mainstay",
-            "  MAINSTAY_NEW_PASSWORD=... mainstay user init --if-none --data /data   in a container, before the node",
-            "  mainstay user init --reset --data /var/lib/mainstay     the password of admin was lost",
+            "  MAINSTAY_NEW_PASSWORD=... mainstay user init --if-none --data /data   in a container, before start",
+            "  mainstay user init --reset --data /var/lib/mainstay     reset a lost admin password",
             "",
-            "The password is random and printed once, or that of MAINSTAY_NEW_PASSWORD, or asked for with --prompt."
+            "The password is generated and printed once, unless MAINSTAY_NEW_PASSWORD or --prompt supplies it."
         })
 public final class UserInitCommand implements Callable<Integer> {
 
@@ -50,19 +50,19 @@ public final class UserInitCommand implements Callable<Integer> {
             description = "Name of the admin (default admin).")
     private String name = "";
 
-    @Option(names = "--if-none", description = "Does nothing, successfully, if there are users.")
+    @Option(names = "--if-none", description = "Succeeds without a change if users already exist.")
     private boolean ifNone;
 
     @Option(
             names = "--reset",
-            description = "Also if there are users: NAME becomes an admin with a new password.")
+            description = "Makes NAME an admin with a new password, even if users already exist.")
     private boolean reset;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORM",
             defaultValue = "table",
-            description = "Form of the output: ${COMPLETION-CANDIDATES} (default table).")
+            description = "Output format: ${COMPLETION-CANDIDATES} (default table).")
     private OutputFormat format = OutputFormat.TABLE;
 
     @Option(
@@ -76,7 +76,7 @@ public final class UserInitCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (ifNone && reset) {
-            throw new CliException(ExitCode.USAGE, "--if-none and --reset exclude each other");
+            throw new CliException(ExitCode.USAGE, "--if-none and --reset are mutually exclusive");
         }
         NodeConfig config = options.load();
         LoggingSetup.configure(false, "warn");
@@ -102,9 +102,9 @@ public final class UserInitCommand implements Callable<Integer> {
         }
         throw new CliException(
                 ExitCode.CONFLICT,
-                "there are users already ("
+                "Users already exist ("
                         + users
-                        + "): ask one of the admins, or give --reset to make "
+                        + "): contact an admin, or pass --reset to make "
                         + name
                         + " an admin with a new password");
     }

@@ -207,7 +207,7 @@ public final class ConfigLoader {
                             endpoint.origin(),
                             "traces.otlp-endpoint is \""
                                     + endpoint.text()
-                                    + "\", allowed: a URL that begins with http:// or https:// and names a host, without user, query and fragment"));
+                                    + "\", allowed: an http:// or https:// URL with a host, and without user, query or fragment"));
         }
     }
 
@@ -233,7 +233,7 @@ public final class ConfigLoader {
                     all,
                     new SettingViolation(
                             "backup.folder",
-                            "backup.folder is \"%s\", which lies in the data directory: each backup would hold those before it; allowed: any other folder"
+                            "backup.folder is \"%s\", which is inside the data directory, so each backup would contain the earlier ones; allowed: any other directory"
                                     .formatted(all.text("backup.folder"))));
         }
         List<String> hours = all.list(SettingsCatalog.BACKUP_HOURS);
@@ -242,7 +242,7 @@ public final class ConfigLoader {
                     all,
                     new SettingViolation(
                             SettingsCatalog.BACKUP_HOURS,
-                            "%s is \"%s\", allowed: hours of the day from 0 to 23, joined by commas, as 2,14"
+                            "%s is \"%s\", allowed: comma-separated hours of the day from 0 to 23, for example 2,14"
                                     .formatted(
                                             SettingsCatalog.BACKUP_HOURS,
                                             all.text(SettingsCatalog.BACKUP_HOURS))));
@@ -262,7 +262,7 @@ public final class ConfigLoader {
                         all,
                         new SettingViolation(
                                 head.id() + ".port",
-                                "%s.port and %s.port are both %d; give one of them another port or turn it off"
+                                "%s.port and %s.port are both %d; change one of the ports or disable its listener"
                                         .formatted(other.id(), head.id(), port)));
             }
         }

@@ -28,17 +28,17 @@ public final class ConfigReferencePage {
             """
             # Configuration
 
-            Made from what the parts of the program declare (`Setting`); a test holds it up to date.
+            Generated from the settings that the modules declare (`Setting`); a test keeps it up to date.
 
-            Every key can be a flag (`-X http.port=8080`), an environment variable (`MAINSTAY_HTTP_PORT=8080`) or a
-            line in a YAML file (`http.port: 8080`, nested or dotted). A flag goes before a variable, a variable before the file,
-            the file before the default. The file is the one of `--config`, or `mainstay.yaml` where the node is
-            started. What is unknown or not allowed is refused, with its origin. Bytes may be written with `KiB`,
-            `MiB` or `GiB`. A change needs a restart.
+            Every key can be set as a flag (`-X http.port=8080`), an environment variable (`MAINSTAY_HTTP_PORT=8080`) or a
+            line in a YAML file (`http.port: 8080`, nested or dotted). A flag overrides a variable, a variable overrides the file,
+            and the file overrides the default. The file is the one given with `--config`, or `mainstay.yaml` in the working
+            directory. Unknown keys and invalid values are rejected, and the error names their origin. Sizes accept `KiB`,
+            `MiB` and `GiB`. A change needs a restart.
 
-            `mainstay config show --effective --origin` shows what holds, `mainstay config explain KEY` tells about one key.
+            `mainstay config show --effective --origin` shows the effective values, and `mainstay config explain KEY` describes one key.
 
-            | key | default | allowed | variable | what it does |
+            | key | default | allowed | variable | description |
             |---|---|---|---|---|
             """;
 }

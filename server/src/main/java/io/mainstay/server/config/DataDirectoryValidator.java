@@ -27,14 +27,14 @@ public final class DataDirectoryValidator {
         }
         if (Files.exists(target.resolve(RESTORE_UNFINISHED))) {
             return Optional.of(
-                    "data.dir: a restore into %s did not come to its end: give the same 'mainstay restore' again, or delete the directory"
+                    "data.dir: a restore into %s did not finish: repeat the same 'mainstay restore', or delete the directory"
                             .formatted(target));
         }
         String user = System.getProperty("user.name");
         Path lock = target.resolve("lock");
         if (Files.exists(lock) && !Files.isWritable(lock)) {
             return Optional.of(
-                    "data.dir: %s cannot be written by the user %s; another user has started a node there"
+                    "data.dir: %s is not writable by user %s; another user has started a node there"
                             .formatted(lock, user));
         }
         if (Files.isWritable(existing) && Files.isExecutable(existing)) {
@@ -42,8 +42,8 @@ public final class DataDirectoryValidator {
         }
         return Optional.of(
                 existing.equals(target)
-                        ? "data.dir: %s cannot be written by the user %s".formatted(target, user)
-                        : "data.dir: %s cannot be made, since the user %s may not write to %s"
+                        ? "data.dir: %s is not writable by user %s".formatted(target, user)
+                        : "data.dir: cannot create %s: user %s has no write access to %s"
                                 .formatted(target, user, existing));
     }
 }

@@ -54,7 +54,7 @@ public final class SettingsCatalog {
         Map<String, Setting> byKey = new LinkedHashMap<>();
         for (Setting setting : settings) {
             Setting duplicate = byKey.putIfAbsent(setting.key(), setting);
-            Check.that(duplicate == null, "two parts declare %s", setting.key());
+            Check.that(duplicate == null, "two modules declare the setting %s", setting.key());
         }
         return new SettingsCatalog(modules, byKey);
     }
@@ -95,43 +95,43 @@ public final class SettingsCatalog {
                         Type.TEXT,
                         "cluster.join",
                         "",
-                        "Any node of a cluster, as HOST:PORT, that an empty data directory joins; the same as --join."));
+                        "Any node of the cluster to join with an empty data directory, as HOST:PORT; the same as --join."));
         to.add(
                 Setting.of(
                         Type.TEXT,
                         "cluster.token",
                         "",
-                        "What mainstay cluster invite printed; the same as --token."));
+                        "Join token printed by mainstay cluster invite; the same as --token."));
         to.add(
                 Setting.of(
                         Type.LIST,
                         "cluster.nodes",
                         "",
-                        "Nodes that start together and are to be one cluster, each as HOST or HOST:PORT; the same list on all of them."));
+                        "Seed nodes that start together and form one cluster, each as HOST or HOST:PORT; use the same list on all of them."));
         to.add(
                 Setting.of(
                         Type.TEXT,
                         "cluster.secret",
                         "",
-                        "What the nodes of cluster.nodes know each other by until they have certificates: 20 characters or more that nobody guesses."));
+                        "Shared secret with which the nodes of cluster.nodes authenticate each other until they have certificates: at least 20 unguessable characters."));
         to.add(
                 Setting.of(
                         Type.TEXT,
                         "cluster.address",
                         "",
-                        "Name or address at which the other nodes reach this one, with or without a port; empty: the one that reaches them."));
+                        "Host name or address that this node advertises to the other nodes, with an optional port; empty: the local address from which it reaches them."));
         to.add(
                 Setting.of(
                         Type.TEXT,
                         "cluster.zone",
                         "",
-                        "What fails together with this node, as a rack or an availability zone: votes are spread over zones where there are more nodes than votes."));
+                        "Failure domain of this node, such as a rack or an availability zone; voters are spread across zones if there are more nodes than voters."));
         to.add(
                 Setting.of(
                         Type.SWITCH,
                         "cluster.replicas",
                         "true",
-                        "Whether this node gets copies of what queues, topics and transactions hold. The first three nodes of a cluster can have them; what a node has it keeps."));
+                        "Whether this node hosts data replicas (queues, topics and transactions). The first three nodes of a cluster can host them; a node keeps the replicas that it already has."));
         to.add(
                 Setting.number(
                         "cluster.copy-bytes-per-second",
@@ -139,7 +139,7 @@ public final class SettingsCatalog {
                         "bytes",
                         1 << 20,
                         1024 * GIB,
-                        "The most that this node takes each second of what queues on other nodes hold, while it gets its copy."));
+                        "Maximum rate at which this node fetches queue data from other nodes while it builds its replicas."));
         to.add(
                 Setting.number(
                         "peer.port",
@@ -147,13 +147,13 @@ public final class SettingsCatalog {
                         "",
                         0,
                         65_535,
-                        "Port for the other nodes of a cluster; closed until somebody is invited."));
+                        "Port for traffic between nodes; closed until a node is invited."));
         to.add(
                 Setting.of(
                         Type.SWITCH,
                         "peer.enabled",
                         "true",
-                        "Whether this node may have others; false: it invites nobody."));
+                        "Whether this node may form a cluster; false: it cannot invite nodes."));
     }
 
     private static void addNodeSettings(List<Setting> to) {
@@ -162,7 +162,7 @@ public final class SettingsCatalog {
                         Type.PATH,
                         "data.dir",
                         "mainstay-data",
-                        "Directory of everything the node keeps; one node per directory."));
+                        "Directory for all data of the node; one node per directory."));
         to.add(
                 Setting.of(
                         Type.TEXT,
@@ -174,7 +174,7 @@ public final class SettingsCatalog {
                         Type.TEXT,
                         "bind",
                         "127.0.0.1",
-                        "Address that the heads listen on; beyond loopback users are needed."));
+                        "Address that the listeners bind to; any address other than loopback requires users."));
         to.add(
                 Setting.of(
                         Type.PATH,
@@ -187,13 +187,13 @@ public final class SettingsCatalog {
                         "log.format",
                         "auto",
                         List.of("auto", "text", "json"),
-                        "Form of the log; auto is text on a terminal and JSON otherwise."));
+                        "Log format; auto is text on a terminal and JSON otherwise."));
         to.add(
                 Setting.choice(
                         "log.level",
                         "info",
                         List.of("error", "warn", "info", "debug", "trace"),
-                        "How much the node logs of itself."));
+                        "Level of the node's own loggers."));
         to.add(
                 Setting.number(
                         "groups.data",
@@ -201,7 +201,7 @@ public final class SettingsCatalog {
                         "raft groups",
                         1,
                         64,
-                        "Number of raft groups that hold queues; fixed at the first start, and later starts go on with it."));
+                        "Number of raft groups that hold queues; fixed at the first start and reused by later starts."));
         to.add(
                 Setting.number(
                         "journal.commit-delay-us",
@@ -209,7 +209,7 @@ public final class SettingsCatalog {
                         "µs",
                         0,
                         10_000,
-                        "While many changes are under way, of one client or of several, each may wait so long for others, to share a sync; one or two at a time never wait. 0: nobody does, which takes more processor time."));
+                        "Group commit delay: under many concurrent changes, from one client or several, each may wait this long to share a sync; one or two at a time never wait. 0: no delay, which uses more CPU."));
     }
 
     private static void addHeadSettings(ServerModules modules, List<Setting> to) {
@@ -228,7 +228,7 @@ public final class SettingsCatalog {
                         "%",
                         10,
                         100,
-                        "Publishers are blocked while more than this share is needed of the heap's old generation after a collection, or of the memory for buffers."));
+                        "Publishers are blocked while live data exceeds this share of the heap's old generation (after a collection) or of direct buffer memory."));
     }
 
     private static void addJournalSettings(List<Setting> to) {
@@ -239,7 +239,7 @@ public final class SettingsCatalog {
                         "bytes",
                         16 << 20,
                         GIB,
-                        "Size of one journal file, a multiple of 4 KiB; fixed at the first start, and later starts go on with it."));
+                        "Size of one journal segment, a multiple of 4 KiB; fixed at the first start and reused by later starts."));
         to.add(
                 Setting.number(
                         "disk.watermark-bytes",
@@ -247,7 +247,7 @@ public final class SettingsCatalog {
                         "bytes",
                         0,
                         1024 * GIB,
-                        "Free disk space below which writes are refused."));
+                        "Free disk space below which writes are rejected."));
     }
 
     private static void addBackupSettings(List<Setting> to) {
@@ -256,13 +256,13 @@ public final class SettingsCatalog {
                         Type.PATH,
                         "backup.folder",
                         "",
-                        "Folder into which the node makes backups by itself, best on another disk; empty: it makes none."));
+                        "Directory for scheduled backups, preferably on another disk; empty: no scheduled backups."));
         to.add(
                 Setting.of(
                         Type.LIST,
                         BACKUP_HOURS,
                         "2",
-                        "Hours of the day at which it makes one, 0 to 23, in the time zone of the machine; one that was missed is made at the next start."));
+                        "Hours of the day for scheduled backups, 0 to 23, in the machine's time zone; a missed backup runs at the next start."));
         to.add(
                 Setting.number(
                         "backup.keep",
@@ -270,7 +270,7 @@ public final class SettingsCatalog {
                         "backups",
                         1,
                         10_000,
-                        "How many backups stay in the folder; older ones of this node are deleted."));
+                        "Number of scheduled backups to retain; older backups of this node are deleted."));
     }
 
     private static void addTraceSettings(List<Setting> to) {
@@ -279,13 +279,13 @@ public final class SettingsCatalog {
                         Type.TEXT,
                         "traces.otlp-endpoint",
                         "",
-                        "URL of an OpenTelemetry collector that takes the node's own traces by OTLP over HTTP, as http://127.0.0.1:4318; without a path /v1/traces is added, and without a URL nothing is traced."));
+                        "URL of an OpenTelemetry collector that receives the node's traces by OTLP over HTTP, for example http://127.0.0.1:4318; the default path is /v1/traces. Empty: no tracing."));
         to.add(
                 Setting.of(
                         Type.RATIO,
                         "traces.sample-ratio",
                         "0",
-                        "Share of messages and HTTP requests without a traceparent that are traced; with one, its flag decides."));
+                        "Sampling ratio for messages and HTTP requests without a traceparent; with one, its sampled flag decides."));
         to.add(
                 Setting.number(
                         "traces.max-spans",
@@ -293,6 +293,6 @@ public final class SettingsCatalog {
                         "spans",
                         64,
                         1 << 20,
-                        "Spans that are open or wait for the collector; beyond that nothing more is traced, which mainstay_traces_lost_total counts."));
+                        "Maximum number of spans that are open or waiting for export; further spans are dropped and counted in mainstay_traces_lost_total."));
     }
 }

@@ -73,9 +73,9 @@ final class YamlConfigReader {
             report(file.toString(), 0, "the configuration file cannot be read: " + e.getMessage());
         } catch (MarkedYamlEngineException e) {
             int line = e.getProblemMark().map(Mark::getLine).orElse(-1) + 1;
-            report("", line, "this is not YAML: " + e.getProblem());
+            report("", line, "invalid YAML: " + e.getProblem());
         } catch (YamlEngineException e) {
-            report("", 0, "this is not YAML: " + e.getMessage());
+            report("", 0, "invalid YAML: " + e.getMessage());
         }
     }
 
@@ -100,7 +100,7 @@ final class YamlConfigReader {
             throw new IOException("it is a directory");
         }
         if (Files.size(file) > MAX_BYTES) {
-            throw new IOException("it has more than 1 MiB");
+            throw new IOException("it is larger than 1 MiB");
         }
         byte[] bytes = Files.readAllBytes(file);
         ByteBuffer remaining = ByteBuffer.wrap(bytes);
@@ -125,7 +125,7 @@ final class YamlConfigReader {
         if (root instanceof MappingNode mapping) {
             readMapping(mapping, "");
         } else {
-            report("", line(root), "a mapping of keys to values is expected");
+            report("", line(root), "expected a mapping of keys to values");
         }
     }
 
@@ -134,7 +134,7 @@ final class YamlConfigReader {
             if (entry.getKeyNode() instanceof ScalarNode key) {
                 readValue(prefix + key.getValue(), entry.getValueNode());
             } else {
-                report(prefix, line(entry.getKeyNode()), "a key must be a word");
+                report(prefix, line(entry.getKeyNode()), "a key must be a scalar");
             }
         }
     }
@@ -164,7 +164,7 @@ final class YamlConfigReader {
         if (first == null) {
             sink.accept(key, text, origin(line(node)));
         } else {
-            report(key, line(node), key + " is given twice, in line " + first + " and here");
+            report(key, line(node), key + " is set twice, on line " + first + " and here");
         }
     }
 

@@ -66,7 +66,7 @@ public final class NodeHistory implements AutoCloseable {
     }
 
     private static void onFileFailure(IOException reason) {
-        LOG.warn("The node's history is kept in memory only, its file failed", reason);
+        LOG.warn("The history file failed; the node's history is now kept in memory only", reason);
     }
 
     /// Keeps the figures of the step that ended a moment ago.
@@ -110,11 +110,11 @@ public final class NodeHistory implements AutoCloseable {
         long lastSeenMs = Math.max(hour.latestMs(), events.latestMs());
         recordEvent(
                 HistoryEvent.Kind.NODE,
-                "The node began, version "
+                "The node started, version "
                         + version
                         + (previous == null || previous.text().equals(CLEAN_SHUTDOWN_TEXT)
                                 ? ""
-                                : "; its last process was killed or broke off, last seen at "
+                                : "; the previous process was killed or crashed, last seen at "
                                         + Instant.ofEpochMilli(lastSeenMs)));
     }
 

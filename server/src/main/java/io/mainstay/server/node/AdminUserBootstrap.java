@@ -65,21 +65,21 @@ public final class AdminUserBootstrap {
             access.putUser(name, Role.ADMIN, password, outcome::complete);
             requireSuccess(outcome.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         } catch (TimeoutException | ExecutionException e) {
-            throw new NodeStartException("the user was not made: " + e, e);
+            throw new NodeStartException("Cannot create the user: " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new NodeStartException("interrupted; the user may have been made", e);
+            throw new NodeStartException("Interrupted; the user may have been created", e);
         }
     }
 
     private static void requireSuccess(AccessOutcome outcome) throws NodeStartException {
         switch (outcome) {
             case AccessOutcome.Done done -> {}
-            case AccessOutcome.NotFound notFound -> throw new NodeStartException("no such user");
+            case AccessOutcome.NotFound notFound -> throw new NodeStartException("No such user");
             case AccessOutcome.Rejected rejected -> throw new NodeStartException(rejected.message());
             case AccessOutcome.Unknown unknown ->
                     throw new NodeStartException(
-                            "the user may or may not have been made: " + unknown.message());
+                            "The user may or may not have been created: " + unknown.message());
         }
     }
 }

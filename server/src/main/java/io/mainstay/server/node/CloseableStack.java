@@ -25,7 +25,7 @@ final class CloseableStack implements AutoCloseable {
             try {
                 resource.close();
             } catch (Exception e) {
-                LOG.warn("{} did not end in order", resource.getClass().getSimpleName(), e);
+                LOG.warn("Failed to close {}", resource.getClass().getSimpleName(), e);
             }
         }
     }

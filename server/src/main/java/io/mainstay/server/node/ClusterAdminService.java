@@ -156,11 +156,11 @@ final class ClusterAdminService implements ClusterAdmin {
         }
         throw new NoSuchElementException(
                 found.isEmpty()
-                        ? "there is no node "
+                        ? "Unknown node "
                                 + node
-                                + "; there are "
+                                + "; the nodes are "
                                 + String.join(", ", names.values())
-                        : "nodes " + found + " have that name: say the number");
+                        : "Nodes " + found + " share that name: specify the node number");
     }
 
     @Override
@@ -169,7 +169,7 @@ final class ClusterAdminService implements ClusterAdmin {
         cluster.members().byNode().forEach((nodeId, member) -> names.put(nodeId, member.name()));
         if (names.size() < 2) {
             return CompletableFuture.failedFuture(
-                    new IllegalStateException("There is no other node that could lead."));
+                    new IllegalStateException("The cluster has no other node that could take over leadership."));
         }
         return cluster.drain(resolveNodeId(names, node), drained)
                 .thenApply(
@@ -205,7 +205,7 @@ final class ClusterAdminService implements ClusterAdmin {
 
     private String loopbackWarning(String advertised) {
         return loopback && !advertised.startsWith("127.") && !advertised.startsWith("localhost:")
-                ? "Clients on other machines do not reach this node yet: it listens on loopback only. The key bind changes that."
+                ? "This node listens on loopback only, so clients on other machines cannot reach it. Set the key bind to change that."
                 : "";
     }
 
@@ -223,7 +223,7 @@ final class ClusterAdminService implements ClusterAdmin {
                 .thenApply(
                         outcome -> {
                             if (placement.placement().level() < upgrade.to()) {
-                                throw new IllegalStateException("It did not happen: " + outcome);
+                                throw new IllegalStateException("The format level was not raised: " + outcome);
                             }
                             return UpgradePlan.of(placement.placement(), cluster.members()).fields();
                         });
@@ -266,14 +266,14 @@ final class ClusterAdminService implements ClusterAdmin {
                                     NodeRemovalPlan.of(now, nodeId, singleReplicaQueues.apply(nodeId), VoterPlan::voterCount);
                             if (nodeId == groups.nodeId() && now.names().size() > 1) {
                                 throw new IllegalStateException(
-                                        "A node does not take itself out: ask another one (--server).");
+                                        "A node cannot remove itself: send the request to another node (--server).");
                             }
                             if (!plan.problem().isEmpty()) {
                                 throw new IllegalStateException(plan.problem());
                             }
                             if (plan.losesData() && !allowDataLoss) {
                                 throw new IllegalStateException(
-                                        NodeRemovalPlan.DATA_LOSS_WARNING + " Say --lose-data if that is wanted.");
+                                        NodeRemovalPlan.DATA_LOSS_WARNING + " Pass --lose-data to accept the loss.");
                             }
                             return cluster.remove(nodeId);
                         })

@@ -41,7 +41,7 @@ public final class ClusterRecovery {
         Platform platform = RealPlatform.at(config.dataDir());
         if (RaftGroups.hasBootstrapped(platform) == null) {
             throw new NodeStartException(
-                    "%s is no data directory of a node (--data)".formatted(config.dataDir()));
+                    "%s is not the data directory of a node (--data)".formatted(config.dataDir()));
         }
         Map<Integer, String> others = ClusterDirectory.peerAddresses(platform.disk());
         try (Closeable lock = lock(config, platform);
@@ -74,7 +74,7 @@ public final class ClusterRecovery {
         Closeable lock = platform.disk().tryLock("lock");
         if (lock == null) {
             throw new NodeStartException(
-                    "a node runs on the data directory %s: stop it first"
+                    "A node is running on the data directory %s: stop it first"
                             .formatted(config.dataDir()));
         }
         return lock;

@@ -216,7 +216,7 @@ record ClusterStatusSnapshot(
                                                         Math.abs(each.getValue()) / 1_000.0,
                                                         each.getValue() > 0 ? "ahead" : "behind"))
                         .collect(Collectors.joining(", "));
-        return skewed.isEmpty() ? "" : "Clocks differ: %s.".formatted(skewed);
+        return skewed.isEmpty() ? "" : "Clock skew: %s.".formatted(skewed);
     }
 
     private String describeUnavailable() {
@@ -234,10 +234,10 @@ record ClusterStatusSnapshot(
                             .map(this::name)
                             .collect(Collectors.joining(", "));
             return behind.isEmpty()
-                    ? "a node was just taken out"
+                    ? "a node was just removed"
                     : behind + " has not caught up yet";
         }
-        return String.join(", ", unreachable) + (unreachable.size() == 1 ? " is" : " are") + " away";
+        return String.join(", ", unreachable) + (unreachable.size() == 1 ? " is" : " are") + " unreachable";
     }
 
     /// How the cluster is, as far as its size allows.
@@ -284,11 +284,11 @@ record ClusterStatusSnapshot(
     /// What stands still, the first half of a sentence.
     private String describeHalted(List<RaftGroupReport> halted) {
         if (halted.size() == sharedGroups().size()) {
-            return "Nothing can be changed";
+            return "The cluster has no quorum";
         }
         return halted.stream().allMatch(RaftGroupReport::isDataGroup)
-                ? "Durable queues, topics and transactions stand still"
-                : "Nothing can be changed in "
+                ? "Durable queues, topics and transactions have no quorum"
+                : "No quorum in "
                         + halted.stream().map(RaftGroupReport::name).collect(Collectors.joining(", "));
     }
 
@@ -304,11 +304,11 @@ record ClusterStatusSnapshot(
     private String faultToleranceSummary() {
         List<RaftGroupReport> halted = haltedGroups();
         if (!halted.isEmpty()) {
-            return "%s: %s. Start what is away.".formatted(describeHalted(halted), describeUnavailable());
+            return "%s: %s. Start the nodes that are down.".formatted(describeHalted(halted), describeUnavailable());
         }
         int tolerance = faultTolerance();
         if (names.size() == 1) {
-            return "One node: what it has is lost with its machine. Let others in with mainstay cluster invite.";
+            return "One node: its data is lost if its machine fails. Add nodes with mainstay cluster invite.";
         }
         if (names.size() == 2 && !hasRemovedVoter()) {
             String first =
@@ -317,22 +317,22 @@ record ClusterStatusSnapshot(
                             .distinct()
                             .map(this::name)
                             .collect(Collectors.joining(", "));
-            return "Two nodes: without %s nothing can be changed, and the newest changes may be lost with it. A third node cures that."
+            return "Two nodes: without %s the cluster accepts no writes, and the latest changes may be lost with it. Add a third node."
                     .formatted(first);
         }
         int nonDataTolerance = nonDataFaultTolerance();
         if (tolerance == 0) {
             return "%s may be lost at this moment: %s."
-                    .formatted(nonDataTolerance > 0 ? "No node with copies of queues" : "No node", describeUnavailable());
+                    .formatted(nonDataTolerance > 0 ? "No node with data replicas" : "No node", describeUnavailable());
         }
         return (tolerance == 1
                         ? "Any one node may be lost%s."
                                 .formatted(
                                         nonDataTolerance > 1
-                                                ? ", or two of which one has no copies of queues"
+                                                ? ", or two if one of them has no data replicas"
                                                 : "")
                         : "Any %d nodes may be lost.".formatted(tolerance))
-                + (hasUnreplicatedDataGroups() ? " Queues are on one node each." : "");
+                + (hasUnreplicatedDataGroups() ? " Queues are not replicated." : "");
     }
 
     /// Whether all others go on without it.
@@ -382,7 +382,7 @@ record ClusterStatusSnapshot(
                         .toList();
         return needed.isEmpty()
                 ? "Any one zone may be lost."
-                : "Without one of these zones nothing could be changed: %s."
+                : "Losing one of these zones would lose the quorum: %s."
                         .formatted(String.join("; ", needed));
     }
 
@@ -400,21 +400,21 @@ record ClusterStatusSnapshot(
                                                     && group.voters().equals(List.of(node)));
             String low =
                     neededLowDisks(node).stream().map(this::name).collect(Collectors.joining(", "));
-            return "Yes: the others go on without %s.%s%s"
+            return "Yes: the cluster keeps running without %s.%s%s"
                     .formatted(
                             name(node),
-                            queues ? " Its queues wait until it is back." : "",
+                            queues ? " Its queues are unavailable until it is back." : "",
                             low.isEmpty()
                                     ? ""
-                                    : " They then depend on " + low + ", which is low on disk.");
+                                    : " The cluster then depends on " + low + ", which is low on disk.");
         }
-        return "No: without %s nothing could be changed, since %s."
+        return "No: without %s the cluster would lose its quorum, since %s."
                 .formatted(name(node), quorumLossReason(node));
     }
 
     /// Why the others would stand still without the node.
     String quorumLossReason(int node) {
         boolean onlyVoter = sharedGroups().stream().anyMatch(group -> group.voters().equals(List.of(node)));
-        return onlyVoter ? "it alone has a vote" : describeUnavailable();
+        return onlyVoter ? "it is the only voter" : describeUnavailable();
     }
 }

@@ -38,7 +38,7 @@ final class HeadManager {
         for (HeadFactory factory : factories) {
             if (!hasDataReplicas && factory.requiresDataReplica() && factory.isEnabled(context.settings())) {
                 LOG.info(
-                        "{} is not served here: what it needs is on other nodes of the cluster",
+                        "Not serving {} on this node: the data replicas that it needs are on other nodes",
                         factory.ports().getFirst().description());
             } else if (factory.isEnabled(context.settings())) {
                 start(factory, context, parts);
@@ -55,7 +55,7 @@ final class HeadManager {
             if (!factory.toleratesPortConflict(context.settings())) {
                 throw inUse;
             }
-            LOG.warn("{} The node goes on without this head.", inUse.getMessage());
+            LOG.warn("{} The node continues without this listener.", inUse.getMessage());
         }
     }
 

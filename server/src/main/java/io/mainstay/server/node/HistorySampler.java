@@ -104,7 +104,7 @@ final class HistorySampler implements AutoCloseable {
         String reason = alarm.activeReason();
         history.recordEvent(
                 HistoryEvent.Kind.ALARM,
-                reason.isEmpty() ? "Publishers go on" : "Publishers are blocked: " + reason);
+                reason.isEmpty() ? "Publishers are unblocked" : "Publishers are blocked: " + reason);
     }
 
     private void tick() {
@@ -125,11 +125,11 @@ final class HistorySampler implements AutoCloseable {
             if (!role.hasLeader() && downGroups.add(group.name())) {
                 history.recordEvent(
                         HistoryEvent.Kind.RAFT_GROUP,
-                        "The raft group %s is out of service: %s".formatted(group.name(), role));
+                        "Raft group %s is out of service: %s".formatted(group.name(), role));
             } else if (role.hasLeader() && downGroups.remove(group.name())) {
                 history.recordEvent(
                         HistoryEvent.Kind.RAFT_GROUP,
-                        "The raft group %s is in service again".formatted(group.name()));
+                        "Raft group %s is back in service".formatted(group.name()));
             }
         }
     }
@@ -139,7 +139,7 @@ final class HistorySampler implements AutoCloseable {
         Map<String, String> now = new LinkedHashMap<>();
         List<Scope> services = view.services().stream().filter(Scope::tripped).toList();
         if (view.global().tripped()) {
-            now.put("all services together", view.global().explanation());
+            now.put("the whole registry", view.global().explanation());
         } else {
             services.forEach(
                     scope ->

@@ -38,7 +38,7 @@ final class JvmMemoryProbe implements MemoryProbe {
 
     @Override
     public Reading read() {
-        MemoryUsage live = Check.present(old.getCollectionUsage(), "the pool %s", old.getName());
+        MemoryUsage live = Check.present(old.getCollectionUsage(), "no collection usage for memory pool %s", old.getName());
         long max = live.getMax() > 0 ? live.getMax() : Runtime.getRuntime().maxMemory();
         // Netty counts its buffers by itself, under the same bound; -1: it does not.
         long direct = Math.max(PlatformDependent.usedDirectMemory(), buffers.getMemoryUsed());

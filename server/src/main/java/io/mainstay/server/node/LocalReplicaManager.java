@@ -94,7 +94,7 @@ final class LocalReplicaManager {
                         (done, failure) -> {
                             if (failure != null) {
                                 LOG.warn(
-                                        "this node cannot announce that it takes replicas of queues: {}",
+                                        "Cannot announce that this node is acquiring data replicas: {}",
                                         failure.toString());
                             }
                         });
@@ -155,9 +155,9 @@ final class LocalReplicaManager {
         try {
             groups.addDataReplicas(placement.placement().queues().groups());
             restartRequested.complete(
-                    "too few nodes have copies of queues, topics and transactions: this one starts anew, and gets them");
+                    "Too few nodes have data replicas (queues, topics and transactions): restarting this node to acquire them");
         } catch (IOException e) {
-            LOG.warn("this node cannot take copies of queues: {}", e.toString());
+            LOG.warn("Cannot acquire data replicas on this node: {}", e.toString());
         }
     }
 
@@ -165,10 +165,10 @@ final class LocalReplicaManager {
         try {
             if (groups.removeDataReplicas()) {
                 restartRequested.complete(
-                        "other nodes have all copies of queues, topics and transactions: this one starts anew, without them");
+                        "Other nodes have all data replicas (queues, topics and transactions): restarting this node without them");
             }
         } catch (IOException e) {
-            LOG.warn("this node cannot let go of its copies of queues: {}", e.toString());
+            LOG.warn("Cannot release the data replicas of this node: {}", e.toString());
         }
     }
 }

@@ -82,7 +82,7 @@ final class MemoryAlarm {
 
     String describe() {
         MemoryProbe.Reading now = last;
-        return "heap %d of %d MiB alive, buffers %d of %d MiB, watermark %.0f %%"
+        return "live heap %d of %d MiB, buffers %d of %d MiB, watermark %.0f %%"
                 .formatted(
                         now.liveBytes() >> 20,
                         now.liveMaxBytes() >> 20,

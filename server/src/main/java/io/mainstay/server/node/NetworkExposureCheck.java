@@ -29,22 +29,22 @@ final class NetworkExposureCheck {
         if (!config.isExposed()) {
             if (!access.isAuthRequired()) {
                 LOG.info(
-                        "there are no users: everybody on this machine may do everything; 'mainstay user add NAME' makes an admin and closes the node");
+                        "No users exist, so every client on this machine has full access; 'mainstay user add NAME' creates an admin and enables authentication");
             } else if (!unauthenticatedPorts(access).isEmpty()) {
                 LOG.info(
-                        "open to everybody on this machine: {}; 'mainstay access close' closes a port",
+                        "Ports without authentication for clients on this machine: {}; 'mainstay access close' enables authentication on a port",
                         unauthenticatedPorts(access));
             }
             return;
         }
         if (!access.isAuthRequired()) {
             throw new NodeStartException(
-                    "bind is %s, which other machines can reach, and there are no users yet: type 'mainstay user init --data %s' once, with the --config and -X of this start, which makes the user admin and prints its password; then start again."
+                    "bind is %s, which other machines can reach, but there are no users yet: run 'mainstay user init --data %s' once, with the same --config and -X options, to create the user admin and print its password. Then start the node again."
                             .formatted(config.bind(), config.dataDir()));
         }
         if (!unauthenticatedPorts(access).isEmpty()) {
             LOG.warn(
-                    "bind is {}, which other machines can reach, so these ports ask for credentials now, too: {}",
+                    "bind is {}, which other machines can reach, so these ports now also require credentials: {}",
                     config.bind(),
                     unauthenticatedPorts(access));
         }

@@ -102,7 +102,7 @@ record NodeCore(
                 parts = new CloseableStack();
                 core =
                         Check.present(
-                                open(config, services, parts, progress), "copies of queues, twice");
+                                open(config, services, parts, progress), "the node was reopened twice to acquire data replicas");
             }
             return core;
         } catch (IOException | RuntimeException e) {
@@ -111,7 +111,7 @@ record NodeCore(
         } catch (InterruptedException e) {
             parts.close();
             Thread.currentThread().interrupt();
-            throw new NodeStartException("the start was interrupted", e);
+            throw new NodeStartException("Startup was interrupted", e);
         }
     }
 
@@ -127,12 +127,12 @@ record NodeCore(
         Closeable lock = platform.disk().tryLock("lock");
         if (lock == null) {
             throw new NodeStartException(
-                    "another node runs on the data directory "
+                    "Another node is running on the data directory "
                             + config.dataDir()
-                            + ": stop it, or give this one a directory of its own (--data)");
+                            + ": stop it, or give this node its own directory (--data)");
         }
         parts.add(lock);
-        progress.step("reads the journal");
+        progress.step("reading the journal");
         SegmentedJournal journal =
                 SegmentedJournal.open(
                         new JournalConfig(
@@ -149,7 +149,7 @@ record NodeCore(
         cluster.setZone(config.values().text("cluster.zone"));
         cluster.link().limitReplicaTransfers(config.values().number("cluster.copy-bytes-per-second"));
         services.register(PeerCalls.class, cluster.calls());
-        progress.step("looks for its cluster");
+        progress.step("discovering the cluster");
         RaftGroupsConfig effectiveConfig =
                 cluster.join(
                         joinTo(config),
@@ -163,7 +163,7 @@ record NodeCore(
                                 RaftGroups.dataGroups(platform.disk(), config.dataGroups()),
                                 journal.stats().segmentBytes()),
                         config.values().isOn("cluster.replicas"));
-        progress.step("reads the snapshots of its raft groups");
+        progress.step("loading the raft snapshots");
         PlacementMachine placement =
                 new PlacementMachine(Placement.initial(effectiveConfig.dataGroups(), effectiveConfig.serviceGroups()));
         AtomicReference<RaftGroups> opened = new AtomicReference<>();
@@ -205,15 +205,15 @@ record NodeCore(
             String newer = groups.newerFormatError();
             if (newer != null) {
                 throw new NodeStartException(
-                        "the data directory was used by a later release of Mainstay%s: start that one (%s)"
+                        "The data directory was used by a later release of Mainstay%s: start that release (%s)"
                                 .formatted(placement.placement().requiredReleaseSuffix(), newer));
             }
             throw new NodeStartException(
-                    "the raft groups were not ready, and got no further for "
+                    "The raft groups are not ready and made no progress for "
                             + READY_TIMEOUT.toSeconds()
                             + " s: see the log");
         }
-        progress.step("waits for the first changes of its cluster");
+        progress.step("waiting for the cluster bootstrap");
         bootstrapCluster(groups.meta(), placement);
         if (cluster.members().byNode().size() < 2) {
             raiseFormatLevel(groups.meta(), placement);
@@ -222,7 +222,7 @@ record NodeCore(
                 && groups.hosted(GroupKind.QUEUES).isEmpty()
                 && ReplacementReconciler.supportsReplicaMoves(placement.placement())
                 && cluster.isAmongFirstDataNodes(DATA_REPLICAS)) {
-            LOG.info("this node gets copies of what queues hold");
+            LOG.info("Acquiring data replicas on this node");
             groups.addDataReplicas(placement.placement().queues().groups());
             return false;
         }
@@ -238,7 +238,7 @@ record NodeCore(
                                 groups.nodeId(),
                                 () -> cluster.members().byNode().keySet())));
         for (Domain domain : domains) {
-            progress.step("starts " + domain.name());
+            progress.step("starting " + domain.name());
             parts.add(domain);
             domain.start(groups);
         }
@@ -285,10 +285,10 @@ record NodeCore(
                     MetaBootstrap.bootstrap(meta, placement, VersionCommand.version())
                             .get(READY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             if (!placement.isBootstrapped()) {
-                throw new NodeStartException("the cluster could not be founded: " + outcome);
+                throw new NodeStartException("Cluster bootstrap failed: " + outcome);
             }
         } catch (ExecutionException | TimeoutException e) {
-            throw new NodeStartException("the cluster could not be founded: " + e, e);
+            throw new NodeStartException("Cluster bootstrap failed: " + e, e);
         }
     }
 
@@ -302,9 +302,9 @@ record NodeCore(
             ProposalOutcome outcome =
                     MetaBootstrap.raiseFormatLevel(meta, FormatLevel.NEWEST, VersionCommand.version())
                             .get(READY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            LOG.info("the directory is written in format {}: {}", FormatLevel.NEWEST, outcome);
+            LOG.info("Raising the data directory to format {}: {}", FormatLevel.NEWEST, outcome);
         } catch (ExecutionException | TimeoutException e) {
-            throw new NodeStartException("the format could not be raised: " + e, e);
+            throw new NodeStartException("Cannot raise the format level: " + e, e);
         }
     }
 
@@ -316,7 +316,7 @@ record NodeCore(
         }
         if (token.isEmpty()) {
             throw new NodeStartException(
-                    "to join a cluster takes a token, too: 'mainstay cluster invite' on one of its nodes prints the whole line");
+                    "Joining a cluster requires a token: run 'mainstay cluster invite' on one of its nodes to print the full command");
         }
         return new JoinTarget(new AdvertisedPeerAddress("", DEFAULT_PEER_PORT).withDefaultPort(address), token);
     }

@@ -86,10 +86,7 @@ record NodeHealth(
 
     List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
-        journal(problems);
-        groups(problems);
-        checkNodes(problems);
-        clocks(problems);
+        checkJournal(problems); checkGroups(problems); checkNodes(problems); checkClocks(problems);
         checkResources(problems);
         checkImpairedNodes(problems);
         checkPausedCalls(problems);
@@ -100,17 +97,17 @@ record NodeHealth(
         return problems;
     }
 
-    private void journal(List<Problem> problems) {
+    private void checkJournal(List<Problem> problems) {
         if (journal.hasFailed()) {
             problems.add(
                     new Problem(
                             "journal-failed",
-                            "The journal takes no writes: the disk reported an error, so nothing is acknowledged",
-                            "Look into the node's log and the system's for the disk's error, mend or replace the disk, and start the node again."));
+                            "The journal accepts no writes: the disk reported an error, so nothing is acknowledged",
+                            "Find the disk error in the node's log and the system log, repair or replace the disk, and restart the node."));
         }
     }
 
-    private void groups(List<Problem> problems) {
+    private void checkGroups(List<Problem> problems) {
         boolean halted = false;
         List<RaftGroup> permanent = new ArrayList<>();
         List<RaftGroup> recovering = new ArrayList<>();
@@ -126,19 +123,19 @@ record NodeHealth(
         if (!journal.hasFailed()) {
             groupsDown(
                     permanent,
-                    "It does not come back by itself: the log names the entry or file; restart the node, and if that does not help restore a backup.",
+                    "It will not recover automatically. The log names the entry or file; restart the node, and if that does not help, restore a backup.",
                     problems);
             groupsDown(
                     recovering,
-                    "It comes back by itself within seconds; if it does not, look into the log.",
+                    "It should recover automatically within seconds; if it does not, check the log.",
                     problems);
         }
         if (halted) {
             problems.add(
                     new Problem(
                             "no-majority",
-                            "Too many nodes are away: what is registered is shown and beats are taken, and nothing can be changed",
-                            "Start the nodes that are away. When most are there everything goes on by itself."));
+                            "Too many nodes are unreachable: registry reads and heartbeats still work, but no changes are accepted",
+                            "Start the nodes that are down. The cluster resumes automatically once a majority is up."));
         }
     }
 
@@ -152,7 +149,7 @@ record NodeHealth(
 
     /// One sentence however many there are: who reads it needs the first to find the cause in the log.
     static String groupsDown(String name, RaftGroup.Role role, int more) {
-        return "The raft group %s is out of service (%s)%s: the services and queues in %s take no changes"
+        return "Raft group %s is out of service (%s)%s: the services and queues in %s accept no changes"
                 .formatted(
                         name,
                         role,
@@ -175,11 +172,11 @@ record NodeHealth(
                 problems.add(
                         new Problem(
                                 "node-away",
-                                "Node %s does not answer at %s: queues whose only replica is there cannot be reached"
+                                "Node %s is unreachable at %s: queues whose only replica is on it are unavailable"
                                         .formatted(
                                                 cluster.displayName(member.node()),
                                                 member.address()),
-                                "Start it again; 'mainstay cluster status' says what may be lost until then. If it is gone for good, 'mainstay cluster replace %s' has another machine take its place."
+                                "Restart it; until then 'mainstay cluster status' shows how many more nodes may be lost. If it is permanently lost, run 'mainstay cluster replace %s' to replace it with another machine."
                                         .formatted(
                                                 ClusterStatusSnapshot.commandLineName(
                                                         cluster.members().names(),
@@ -188,14 +185,14 @@ record NodeHealth(
         }
     }
 
-    private void clocks(List<Problem> problems) {
+    private void checkClocks(List<Problem> problems) {
         String skew = clocks.get();
         if (!skew.isEmpty()) {
             problems.add(
                     new Problem(
                             "clocks-differ",
                             withoutFinalPeriod(skew),
-                            "Set them by NTP; no restart is needed. Until then time to live, delays and time-outs may be early or late."));
+                            "Synchronize the clocks with NTP; no restart is needed. Until then TTLs, delays and timeouts may fire early or late."));
         }
     }
 
@@ -204,15 +201,15 @@ record NodeHealth(
             problems.add(
                     new Problem(
                             "disk-low",
-                            "The disk is below its watermark, so publishers are blocked and changes are refused",
-                            "Free space where the data directory lies, or let consumers empty their queues: 'mainstay queue list --sort bytes' shows the largest."));
+                            "Free disk space is below the watermark, so publishers are blocked and changes are rejected",
+                            "Free space on the disk of the data directory, or let consumers drain their queues: 'mainstay queue list --sort bytes' shows the largest."));
         }
         if (alarm.memory().isLow()) {
             problems.add(
                     new Problem(
                             "memory-low",
-                            "Memory is short, so publishers are blocked: " + alarm.memory().describe(),
-                            "Look for clients that take deliveries and do not acknowledge them, and for transactions that stay open; or give the node more memory."));
+                            "Memory is low, so publishers are blocked: " + alarm.memory().describe(),
+                            "Look for clients with many unacked deliveries and for long-running transactions, or give the node more memory."));
         }
     }
 
@@ -231,8 +228,8 @@ record NodeHealth(
             problems.add(
                     new Problem(
                             "quorum-disk-low",
-                            "Most replicas are low on disk, so publishers are blocked and changes are rejected at all nodes",
-                            "Free space on those nodes, or let consumers empty their queues."));
+                            "A majority of replicas is low on disk, so publishers are blocked and changes are rejected on all nodes",
+                            "Free disk space on those nodes, or let consumers drain their queues."));
         }
     }
 
@@ -242,8 +239,8 @@ record NodeHealth(
                 "Node %s is %s, so it leads no raft group that a healthier node can lead"
                         .formatted(cluster.displayName(node), Impairment.describe(impairments)),
                 impairments.equals(Set.of(Impairment.SLOW))
-                        ? "Check its processor, disk and network. It leads again once it keeps up."
-                        : "Run 'mainstay status' against that node for details. It leads again once its alarm has ended.");
+                        ? "Check its CPU, disk and network. It leads again once it keeps up."
+                        : "Run 'mainstay status' against that node for details. It leads again once its alarm has cleared.");
     }
 
     private void checkPausedCalls(List<Problem> problems) {
@@ -267,7 +264,7 @@ record NodeHealth(
                     new Problem(
                             "evictions-held",
                             withoutFinalPeriod(tripped.explanation()),
-                            "If the network between them and this node is broken, mend it; if they are really gone, 'mainstay registry release' lets them go."));
+                            "If the network between the instances and this node is broken, repair it; if they are really down, run 'mainstay registry release' to evict them."));
         }
     }
 
@@ -286,10 +283,10 @@ record NodeHealth(
                     new Problem(
                             "certificate-ends",
                             remainingMs < 0
-                                    ? "The node's certificate has expired, so clients refuse it"
+                                    ? "The node's certificate has expired, so clients reject it"
                                     : "The node's certificate expires in %d days"
                                             .formatted(Duration.ofMillis(remainingMs).toDays()),
-                            "Put a new one at the path that 'tls.certificate' names, and restart the node."));
+                            "Install a new certificate at the path in 'tls.certificate', and restart the node."));
         }
     }
 
@@ -299,8 +296,8 @@ record NodeHealth(
             problems.add(
                     new Problem(
                             "backup-failed",
-                            "The backup that was due could not be made: " + failure,
-                            "It is tried again every ten minutes. 'backup.folder' says where it goes: look whether the node may write there and whether there is room."));
+                            "The scheduled backup failed: " + failure,
+                            "It is retried every ten minutes. Check that the directory in 'backup.folder' is writable by the node and has enough free space."));
         }
     }
 
@@ -312,9 +309,9 @@ record NodeHealth(
             problems.add(
                     new Problem(
                             "link-certificate-ends",
-                            "This node's certificate for the other nodes ends on %s and could not be renewed; then they do not hear it any more"
+                            "This node's peer certificate expires on %s and could not be renewed; after that, the other nodes will reject this node"
                                     .formatted(expiry),
-                            "The log says why: look for 'could not be renewed'. It is tried again each second, so mend the cause, mostly a clock that is wrong or a data directory that cannot be written."));
+                            "Search the log for 'Cannot renew'. Renewal is retried every second, so fix the cause: usually a wrong clock or a read-only data directory."));
         }
     }
 }

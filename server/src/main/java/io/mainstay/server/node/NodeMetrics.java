@@ -47,14 +47,14 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
                             "mainstay.jvm.allocated",
                             threads,
                             ThreadMXBean::getTotalThreadAllocatedBytes)
-                    .description("bytes of the heap that were allocated since the start")
+                    .description("Heap bytes allocated since the start")
                     .baseUnit("bytes")
                     .register(meters);
         }
         gc.bindTo(meters);
         registerJournal(journal);
         FunctionCounter.builder("mainstay.journal.relocated", groups, RaftGroups::relocatedBytes)
-                .description("bytes of old messages written again to free segments")
+                .description("Bytes of old messages rewritten to free journal segments")
                 .baseUnit("bytes")
                 .register(meters);
         groups.hosted().forEach(this::registerGroup);
@@ -84,12 +84,12 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .tags(tags)
                 .register(meters);
         Gauge.builder("mainstay.group.served", group, g -> g.status().role().hasLeader() ? 1 : 0)
-                .description("whether this node or another one leads it")
+                .description("Whether the raft group has a leader, on this node or another")
                 .tags(tags)
                 .register(meters);
         Gauge.builder("mainstay.group.voters", group, g -> g.status().voters().size())
                 .description(
-                        "nodes that have to agree, of which a majority keeps what is confirmed")
+                        "Number of voters in the raft group; a majority of them stores each acknowledged change")
                 .tags(tags)
                 .register(meters);
         FunctionCounter.builder("mainstay.group.applied", group, g -> g.status().appliedOffset())
@@ -103,18 +103,18 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
     /// What people and alerts ask of the node as a whole.
     void registerNode(NodeHealth health, NodeCore core) {
         Gauge.builder("mainstay.ready", core, c -> c.isReady() ? 1 : 0)
-                .description("whether clients are served")
+                .description("Whether the node serves clients")
                 .register(meters);
         Gauge.builder("mainstay.problems", health, h -> h.problems().size())
-                .description("what 'mainstay status' finds wrong")
+                .description("Number of problems that 'mainstay status' reports")
                 .register(meters);
         Gauge.builder("mainstay.release", () -> 1)
-                .description("always 1: its label is what counts")
+                .description("Release of the node, in the label; the value is always 1")
                 .tags(Tags.of("release", BuildInfo.current().toString()))
                 .register(meters);
         for (String code : NodeHealth.ALERTED_CODES) {
             Gauge.builder("mainstay.problem", health, h -> h.hasProblem(code) ? 1 : 0)
-                    .description("whether 'mainstay status' finds that")
+                    .description("Whether 'mainstay status' reports the problem with this code")
                     .tags(Tags.of("code", code))
                     .register(meters);
         }
@@ -125,7 +125,7 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
         double expirySeconds = expiry == null ? Double.NaN : expiry.getEpochSecond();
         Gauge.builder("mainstay.certificate.end", () -> expirySeconds)
                 .baseUnit("seconds")
-                .description("when the certificate expires, Unix time; not a number without TLS")
+                .description("Expiry of the TLS certificate as Unix time; NaN without TLS")
                 .register(meters);
     }
 
@@ -173,11 +173,11 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
     void registerAlarm(ResourceAlarm alarm) {
         MemoryAlarm memory = alarm.memory();
         Gauge.builder("mainstay.memory.low", memory, m -> m.isLow() ? 1 : 0)
-                .description("whether publishers wait because memory is short")
+                .description("Whether publishers are blocked because memory is low")
                 .register(meters);
         Gauge.builder("mainstay.memory.live", memory, MemoryAlarm::usedBytes)
                 .baseUnit("bytes")
-                .description("what is needed of heap and buffers, garbage not among it")
+                .description("Live heap and direct buffer memory, excluding garbage")
                 .register(meters);
         Gauge.builder("mainstay.memory.watermark", memory, MemoryAlarm::limitBytes)
                 .baseUnit("bytes")
@@ -186,11 +186,11 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
 
     void registerTracing(NodeTracing tracing) {
         FunctionCounter.builder("mainstay.traces.sent", tracing, NodeTracing::sent)
-                .description("spans that the collector has taken")
+                .description("Spans accepted by the collector")
                 .register(meters);
         FunctionCounter.builder("mainstay.traces.lost", tracing, NodeTracing::lost)
                 .description(
-                        "spans that the collector has not taken or that were too many under way")
+                        "Spans dropped because the export failed or too many were pending")
                 .register(meters);
     }
 

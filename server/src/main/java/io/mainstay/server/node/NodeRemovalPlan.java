@@ -12,13 +12,13 @@ import java.util.List;
 record NodeRemovalPlan(String problem, boolean losesData, List<String> steps) {
 
     static final String DATA_LOSS_WARNING =
-            "What its queues, topics and transactions hold is on no other node and is lost with it.";
+            "The data of its queues, topics and transactions is on no other node and will be lost.";
 
     private static final int MAX_LISTED = 5;
 
     /// Of queues that go with a node.
     static String describeLostQueues(List<String> queues) {
-        return "%d queues have their only copy there and go with it: %s%s."
+        return "%d queues have their only replica on that node and will be lost: %s%s."
                 .formatted(
                         queues.size(),
                         String.join(", ", queues.subList(0, Math.min(MAX_LISTED, queues.size()))),
@@ -38,7 +38,7 @@ record NodeRemovalPlan(String problem, boolean losesData, List<String> steps) {
         }
         if (!now.canStop(node)) {
             return rejected(
-                    "Without %s nothing could be changed, since %s."
+                    "Without %s the cluster would lose its quorum, since %s."
                             .formatted(name, now.quorumLossReason(node)));
         }
         List<RaftGroupReport> all = List.copyOf(now.groups().values());
@@ -51,15 +51,15 @@ record NodeRemovalPlan(String problem, boolean losesData, List<String> steps) {
         int remaining = now.names().size() - 1;
         List<String> steps = new ArrayList<>();
         steps.add(
-                "The others listen to %s no more, and take over the %d raft groups that it leads."
+                "The other nodes stop accepting %s and take over the %d raft groups that it leads."
                         .formatted(name, now.leaderCount(node)));
         steps.add(
-                "It loses its vote in %d raft groups; of the %d nodes that stay %d %s."
+                "It stops being a voter in %d raft groups; of the %d remaining nodes, %d %s."
                         .formatted(
                                 votes,
                                 remaining,
                                 voterCount.applyAsInt(remaining),
-                                voterCount.applyAsInt(remaining) == 1 ? "votes" : "vote"));
+                                voterCount.applyAsInt(remaining) == 1 ? "is a voter" : "are voters"));
         if (!singleReplicaQueues.isEmpty()) {
             steps.add(describeLostQueues(singleReplicaQueues));
         }
@@ -68,8 +68,8 @@ record NodeRemovalPlan(String problem, boolean losesData, List<String> steps) {
         }
         steps.add(
                 now.reports().containsKey(node)
-                        ? "Its process ends, and does not start again on its data directory."
-                        : "It is away: should it start again, it ends and does not come back.");
+                        ? "Its process exits and cannot be restarted on its data directory."
+                        : "It is unreachable: if it restarts, it exits and does not rejoin.");
         return new NodeRemovalPlan("", hasOnlyReplica || !singleReplicaQueues.isEmpty(), steps);
     }
 

@@ -29,7 +29,7 @@ record NodeReplacementPlan(
                         .map(member -> now.name(member.node()))
                         .toList();
         if (!leaving.isEmpty()) {
-            return rejected("%s is being replaced: one at a time.".formatted(leaving.getFirst()));
+            return rejected("%s is being replaced: wait until that has finished.".formatted(leaving.getFirst()));
         }
         if (now.state() == ClusterStatusSnapshot.State.HALTED) {
             return rejected(now.summary());
@@ -45,30 +45,30 @@ record NodeReplacementPlan(
         List<String> steps = new ArrayList<>();
         steps.add(
                 needsNewMachine
-                        ? "A new machine joins: with the next invitation."
+                        ? "A new machine joins with the next invitation."
                         : "%s takes its place.".formatted(describeSpares(now, node)));
         int leaderCount = now.leaderCount(node);
         if (leaderCount > 0) {
             steps.add(
-                    "The others take over the %d raft groups that %s leads."
+                    "The other nodes take over the %d raft groups that %s leads."
                             .formatted(leaderCount, name));
         }
         steps.add(
-                "The new one gets copies of everything. Until it has them "
+                "The new node acquires replicas of all data. Until it has caught up, "
                         + (now.reports().containsKey(node)
-                                ? "%s keeps its own, and its %d votes."
+                                ? "%s keeps its replicas and remains a voter in %d raft groups."
                                         .formatted(name, voterGroupCount(now, node))
                                 : "no other node may be lost."));
         if (!singleReplicaQueues.isEmpty()) {
             steps.add(NodeRemovalPlan.describeLostQueues(singleReplicaQueues));
         }
         steps.add(
-                "Then %s is taken out. %s"
+                "Then %s is removed. %s"
                         .formatted(
                                 name,
                                 now.reports().containsKey(node)
-                                        ? "Its process ends, and does not start again on its data directory."
-                                        : "Should it start again, it ends and does not come back."));
+                                        ? "Its process exits and cannot be restarted on its data directory."
+                                        : "If it restarts, it exits and does not rejoin."));
         return new NodeReplacementPlan("", needsNewMachine, !singleReplicaQueues.isEmpty(), minRemainingNodes, steps);
     }
 
@@ -86,7 +86,7 @@ record NodeReplacementPlan(
                         .filter(each -> each != node && !now.hasDataReplicas(each))
                         .map(now::name)
                         .collect(Collectors.joining(" or "));
-        return spares.isEmpty() ? "One of the others" : spares;
+        return spares.isEmpty() ? "One of the other nodes" : spares;
     }
 
     private static NodeReplacementPlan rejected(String reason) {

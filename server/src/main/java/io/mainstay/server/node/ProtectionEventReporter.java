@@ -44,7 +44,7 @@ final class ProtectionEventReporter {
         current.keySet().stream().filter(suspended::add).forEach(unreported::add);
         if (current.isEmpty()) {
             sink.accept(
-                    "Evictions go on after %d s; they were held for %s"
+                    "Evictions resumed after %d s; they were suspended for %s"
                             .formatted((nowMs - startMs) / 1_000, abbreviate(suspended)));
             suspended.clear();
             unreported.clear();
@@ -56,7 +56,7 @@ final class ProtectionEventReporter {
             suspended.addAll(current.keySet());
             report(nowMs, current.values().iterator().next());
         } else if (reported && !unreported.isEmpty() && nowMs - lastReportMs >= REPORT_INTERVAL_MS) {
-            report(nowMs, "Evictions are held for more: " + abbreviate(unreported));
+            report(nowMs, "Evictions are also suspended for: " + abbreviate(unreported));
         }
     }
 

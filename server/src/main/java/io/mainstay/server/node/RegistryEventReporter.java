@@ -116,7 +116,7 @@ final class RegistryEventReporter {
                     .append(more == 1 ? " more service" : " more services");
         }
         if (overflowChanges > 0) {
-            text.append(", and ").append(overflowChanges).append(" changes of others");
+            text.append(", and ").append(overflowChanges).append(" changes in other services");
         }
         return text.toString();
     }
@@ -132,9 +132,8 @@ final class RegistryEventReporter {
                                 .count();
         StringBuilder text = new StringBuilder(displayName(service.namespace(), service.name()));
         text.append(":");
-        append(text, counts.removed, "went");
-        append(text, counts.added, "came");
-        append(text, counts.down, "not UP any more");
+        append(text, counts.removed, "removed"); append(text, counts.added, "added");
+        append(text, counts.down, "no longer UP");
         return text.append(remaining == 0 ? ", none left" : ", %d of %d UP".formatted(up, remaining))
                 .toString();
     }

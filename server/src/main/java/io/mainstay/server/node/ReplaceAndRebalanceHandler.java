@@ -76,7 +76,7 @@ final class ReplaceAndRebalanceHandler {
                             if (plan.losesData() && !allowDataLoss) {
                                 throw new IllegalStateException(
                                         NodeRemovalPlan.describeLostQueues(singleReplicaQueues.apply(nodeId))
-                                                + " Say --lose-data if that is wanted.");
+                                                + " Pass --lose-data to accept the loss.");
                             }
                             return cluster.replace(nodeId, plan.minRemainingNodes(), allowDataLoss)
                                     .thenApply(member -> fields(now, nodeId, plan));
@@ -90,7 +90,7 @@ final class ReplaceAndRebalanceHandler {
             Duration sampleTime, boolean roundRobin, boolean dryRun) {
         if (cluster.members().byNode().size() < 2) {
             return CompletableFuture.failedFuture(
-                    new IllegalStateException("There is no other node that could lead."));
+                    new IllegalStateException("The cluster has no other node that could take over leadership."));
         }
         if (roundRobin) {
             return (dryRun ? CompletableFuture.<Void>completedFuture(null) : assignLeaders(Map.of()))

@@ -84,11 +84,11 @@ final class ReplacementReconciler {
                         (removed, failure) -> {
                             if (failure == null) {
                                 LOG.info(
-                                        "{} was replaced and is taken out",
+                                        "Removed replaced node {}",
                                         now.name(member.node()));
                             } else {
                                 LOG.warn(
-                                        "{} was replaced and could not be taken out: {}",
+                                        "Cannot remove replaced node {}: {}",
                                         now.name(member.node()),
                                         failure.toString());
                             }

@@ -33,7 +33,7 @@ final class ReplicaMoveHandler {
     private ReplicaMovePlan plan(ClusterStatusSnapshot now, String from, String to) {
         if (from.isEmpty() != to.isEmpty()) {
             throw new IllegalStateException(
-                    "Say both which node gives its copies and which one takes them, or neither.");
+                    "Specify both the source and the target node, or neither.");
         }
         return from.isEmpty()
                 ? ReplicaMovePlan.best(now, members())
@@ -83,7 +83,7 @@ final class ReplicaMoveHandler {
                             if (!plan.problem().isEmpty() || plan.moves().isEmpty()) {
                                 throw new IllegalStateException(
                                         plan.moves().isEmpty() && plan.problem().isEmpty()
-                                                ? "The copies lie well where they are."
+                                                ? "The replicas are already well placed."
                                                 : plan.problem());
                             }
                             ReplicaMovePlan.Move move = plan.moves().getFirst();
@@ -105,13 +105,13 @@ final class ReplicaMoveHandler {
                             ReplicaMoveProgress progress = ReplicaMoveProgress.of(now, members());
                             if (progress == null || progress.from() != nodeId) {
                                 throw new IllegalStateException(
-                                        "No copies are on their way from %s."
+                                        "No replica move from %s is in progress."
                                                 .formatted(now.name(nodeId)));
                             }
                             if (progress.isTransferComplete()) {
                                 throw new IllegalStateException(
-                                        "It is too late: the other nodes have everything. Copies"
-                                                + " can move back when this is over.");
+                                        "Too late to cancel: the other nodes have all the data. The replicas"
+                                                + " can be moved back when this move has finished.");
                             }
                             CompletionStage<ClusterMember> reverted =
                                     cluster.setReplicaPreference(nodeId, ClusterMember.ReplicaPreference.AS_USUAL);

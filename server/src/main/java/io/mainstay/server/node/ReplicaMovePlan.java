@@ -29,10 +29,10 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
             String source = now.name(from);
             String target = now.name(to);
             return List.of(
-                    "%s starts anew in its process, and gets copies of all queues, topics and transactions."
+                    "%s restarts in its process and acquires replicas of all queues, topics and transactions."
                             .formatted(target),
-                    "Until it has everything, %s keeps its own, and its votes.".formatted(source),
-                    "Then %s starts anew without them: its disk is free, and it stays in the cluster. Clients of Kafka, dtm and Seata find %s in its place."
+                    "Until it has caught up, %s keeps its replicas and remains a voter.".formatted(source),
+                    "Then %s restarts without them: its disk space is freed, and it stays in the cluster. Kafka, dtm and Seata clients use %s instead."
                             .formatted(source, target));
         }
     }
@@ -109,13 +109,13 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
         NodeCapacity source = now.capacity(from);
         NodeCapacity target = now.capacity(to);
         return hasMoreDisk
-                ? "%s has %s of disk left, %s %s"
+                ? "%s has %s of free disk, %s has %s"
                         .formatted(
                                 now.name(from),
                                 formatGib(source.freeBytes()),
                                 now.name(to),
                                 formatGib(target.freeBytes()))
-                : "the machine of %s is busy to %d %%, that of %s to %d %%"
+                : "the load of %s is %d %%, that of %s is %d %%"
                         .formatted(
                                 now.name(from),
                                 source.busyPercent(),
@@ -157,14 +157,14 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
             return rejected(problem);
         }
         if (!now.hasDataReplicas(from)) {
-            return rejected("%s has no copies of queues.".formatted(now.name(from)));
+            return rejected("%s has no data replicas.".formatted(now.name(from)));
         }
         if (now.hasDataReplicas(to)) {
-            return rejected("%s has copies of queues already.".formatted(now.name(to)));
+            return rejected("%s already has data replicas.".formatted(now.name(to)));
         }
         if (!now.capacity(to).acceptsReplicas()) {
             return rejected(
-                    "%s takes no copies of queues: its key cluster.replicas is false."
+                    "%s does not accept data replicas: its key cluster.replicas is false."
                             .formatted(now.name(to)));
         }
         if (now.isDiskLow(to)) {
@@ -172,14 +172,14 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
         }
         if (!fits(now.capacity(from), now.capacity(to))) {
             return rejected(
-                    "The disk of %s is too small: %s are free, and the journal of %s has %s."
+                    "The disk of %s is too small: %s are free, but the journal of %s takes %s."
                             .formatted(
                                     now.name(to),
                                     formatGib(now.capacity(to).freeBytes()),
                                     now.name(from),
                                     formatGib(now.capacity(from).journalBytes())));
         }
-        return new ReplicaMovePlan("", List.of(new Move(from, to, "you asked for it")));
+        return new ReplicaMovePlan("", List.of(new Move(from, to, "requested by the operator")));
     }
 
     private static ReplicaMovePlan rejected(String reason) {
@@ -190,16 +190,16 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
     private static String problem(ClusterStatusSnapshot now, Collection<ClusterMember> members) {
         for (ClusterMember member : members) {
             if (member.isLeaving()) {
-                return "%s is being replaced: one at a time.".formatted(now.name(member.node()));
+                return "%s is being replaced: wait until that has finished.".formatted(now.name(member.node()));
             }
         }
         ReplicaMoveProgress progress = ReplicaMoveProgress.of(now, members);
         if (progress != null) {
-            return "One at a time. " + progress.describe();
+            return "Only one move can run at a time. " + progress.describe();
         }
         // An impaired node is a reason to move, not to wait.
         return now.with(now.caughtUp(), Map.of()).state() == ClusterStatusSnapshot.State.HEALTHY
                 ? ""
-                : "Copies move when all nodes are there and have everything. " + now.summary();
+                : "Replicas can move only while all nodes are up and in sync. " + now.summary();
     }
 }

@@ -60,17 +60,17 @@ record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
     String describe() {
         String source = snapshot.name(from);
         if (isTransferComplete()) {
-            return "Other nodes have all copies of %s, which lets go of its own%s."
+            return "Other nodes have all replicas of %s, which releases its own%s."
                     .formatted(source, isReachable(from) ? "" : " when it is back");
         }
         String undo =
-                "To have them stay: mainstay cluster move-copies %s --undo"
+                "To cancel the move: mainstay cluster move-copies %s --undo"
                         .formatted(ClusterStatusSnapshot.commandLineName(snapshot.names(), from));
         if (to == 0) {
-            return "The copies of %s are to move, and no other node takes them yet. %s"
+            return "The replicas of %s are waiting to move, but there is no target node yet. %s"
                     .formatted(source, undo);
         }
-        return "The copies of %s move to %s, which has those of %d of %d raft groups.%s"
+        return "The replicas of %s are moving to %s, which has %d of %d raft groups.%s"
                 .formatted(
                         source,
                         snapshot.name(to),
@@ -78,7 +78,7 @@ record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
                         new DataReplicaPlacement(snapshot).groupCount(),
                         isReachable(to)
                                 ? ""
-                                : " It is away: they move on when it is back. %s".formatted(undo));
+                                : " The target is unreachable: the move resumes when it is back. %s".formatted(undo));
     }
 
     private boolean isReachable(int node) {

@@ -45,7 +45,7 @@ final class ResourceAlarm implements PublishAlarm, AutoCloseable {
         boolean wasBlocked = isBlocked();
         boolean disk = diskFull.getAsBoolean();
         if (disk != diskLow) {
-            LOG.warn(disk ? "The disk is low" : "The disk is no longer low");
+            LOG.warn(disk ? "Disk space is low" : "Disk space is no longer low");
             diskLow = disk;
         }
         quorumDiskLow = quorumDiskFull.getAsBoolean();
@@ -55,7 +55,7 @@ final class ResourceAlarm implements PublishAlarm, AutoCloseable {
             memoryLow = low;
         }
         if (isBlocked() != wasBlocked) {
-            LOG.warn(wasBlocked ? "Publishers go on" : "Publishers are blocked: {}", reason());
+            LOG.warn(wasBlocked ? "Publishers are unblocked" : "Publishers are blocked: {}", reason());
             listeners.forEach(Runnable::run);
         }
     }

@@ -67,7 +67,7 @@ public final class ServerNode implements StartedNode {
         ServerNode node = new ServerNode();
         try (StartupProgressLogger progress = new StartupProgressLogger()) {
             checkTls(config);
-            LOG.info("Mainstay {} starts on Java {}", BuildInfo.current(), Runtime.version());
+            LOG.info("Starting Mainstay {} on Java {}", BuildInfo.current(), Runtime.version());
             NodeTracing tracing = node.startTracing(config);
             NodeServices services = new NodeServices();
             if (tracing != null) {
@@ -77,7 +77,7 @@ public final class ServerNode implements StartedNode {
             node.parts.add(core);
             AdminUserBootstrap.createIfNeeded(config, services.get(AccessControl.class));
             NetworkExposureCheck.check(config, services.get(AccessControl.class));
-            progress.step(() -> "opens its ports; open are " + node.addresses().keySet());
+            progress.step(() -> "opening ports; already open: " + node.addresses().keySet());
             node.startHeads(config, core, tracing);
             core.domains().forEach(Domain::onListening);
             core.cluster().onStarted(node.addresses());

@@ -26,7 +26,7 @@ final class StartupProgressLogger implements AutoCloseable {
     private final long startNanos = clock.nanoTime();
     private final Consumer<String> log;
     private final Threads.Handle task;
-    private volatile Supplier<String> step = () -> "begins";
+    private volatile Supplier<String> step = () -> "initializing";
 
     /// Watches until it is closed.
     StartupProgressLogger() {
@@ -54,7 +54,7 @@ final class StartupProgressLogger implements AutoCloseable {
     private void logProgress() {
         long seconds = Duration.ofNanos(clock.nanoTime() - startNanos).toSeconds();
         log.accept(
-                "the node still starts, after %d s: it %s%s"
+                "Still starting after %d s: %s%s"
                         .formatted(seconds, step.get(), describeOverload()));
     }
 
@@ -67,7 +67,7 @@ final class StartupProgressLogger implements AutoCloseable {
                 ? ""
                 : String.format(
                         Locale.ROOT,
-                        "; this machine has work for %.0f processors, and %d",
+                        "; load average %.0f on %d CPUs",
                         load,
                         processors);
     }

@@ -45,7 +45,7 @@ record StartupReadiness(RaftGroups groups, ClusterManager cluster) {
     String describeWait() {
         String unreachable = cluster.describeUnreachable();
         if (!unreachable.isEmpty()) {
-            return "waits for enough of its cluster; these do not answer: " + unreachable;
+            return "waiting for a quorum; unreachable: " + unreachable;
         }
         List<RaftGroup.GroupStatus> all = groups.hosted().stream().map(RaftGroup::status).toList();
         String leaderless =
@@ -54,13 +54,13 @@ record StartupReadiness(RaftGroups groups, ClusterManager cluster) {
                         .map(RaftGroup.GroupStatus::name)
                         .collect(Collectors.joining(", "));
         if (!leaderless.isEmpty()) {
-            return "waits for a leader of these raft groups: " + leaderless;
+            return "waiting for a leader of these raft groups: " + leaderless;
         }
         long remaining =
                 all.stream()
                         .mapToLong(group -> group.highWatermark() - 1 - group.appliedOffset())
                         .filter(entries -> entries > 0)
                         .sum();
-        return "takes in what came last: %d entries are left".formatted(remaining);
+        return "applying the log: %d entries left".formatted(remaining);
     }
 }

@@ -28,7 +28,7 @@ record UpgradePlan(int from, int to, String problem) {
                 to,
                 outdated.isEmpty() || from == to
                         ? ""
-                        : "Upgrade these first, they could not read it: " + outdated + ".");
+                        : "Upgrade these nodes first, because they cannot read the new format: " + outdated + ".");
     }
 
     private static String describe(ClusterMember member) {
@@ -43,8 +43,8 @@ record UpgradePlan(int from, int to, String problem) {
                 to,
                 "sentence",
                 from == to
-                        ? "All nodes write format %d, the newest that they know.".formatted(from)
-                        : "The nodes write format %d and will write %d: then no node can go back to the release before."
+                        ? "All nodes write format %d, the newest that they support.".formatted(from)
+                        : "The nodes write format %d and will write format %d. After that, no node can be downgraded to the previous release."
                                 .formatted(from, to));
     }
 }

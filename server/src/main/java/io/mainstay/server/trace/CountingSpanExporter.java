@@ -41,16 +41,16 @@ final class CountingSpanExporter implements SpanExporter {
         if (result.isSuccess()) {
             sent.add(count);
             if (failing.compareAndSet(true, false)) {
-                LOG.info("The collector {} takes traces again; {} spans were lost", url, lost());
+                LOG.info("Trace collector {} accepts spans again; {} spans were lost", url, lost());
             }
         } else {
             lost.add(count);
             if (failing.compareAndSet(false, true)) {
                 LOG.warn(
-                        "The collector {} takes no traces: {}. Spans are lost until it does; everything else goes on",
+                        "Cannot export spans to trace collector {}: {}. Spans are dropped until it recovers; nothing else is affected",
                         url,
                         result.getFailureThrowable() == null
-                                ? "no reason was given"
+                                ? "unknown reason"
                                 : result.getFailureThrowable().toString());
             }
         }

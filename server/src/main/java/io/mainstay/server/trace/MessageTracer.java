@@ -147,7 +147,7 @@ final class MessageTracer implements MessageSpanFactory {
             setIfPresent(span, MESSAGE_ID, decoded.messageId());
             setIfPresent(span, CORRELATION_ID, decoded.correlationId());
         } catch (FieldTableException impossible) {
-            throw new IllegalStateException("properties were checked before", impossible);
+            throw new IllegalStateException("The message properties were already validated", impossible);
         }
     }
 

@@ -46,7 +46,7 @@ class ConfigCheckTest {
     @Test
     void validConfigIsAcceptedAndNothingIsCreated() {
         assertThat(run("config check")).isZero();
-        assertThat(output.toString()).contains("The configuration is right.");
+        assertThat(output.toString()).contains("The configuration is valid.");
         assertThat(directory.resolve("data")).doesNotExist();
     }
 
@@ -56,14 +56,13 @@ class ConfigCheckTest {
             assertThat(run("config check", "http.port=" + other.getLocalPort())).isEqualTo(2);
         }
         assertThat(output.toString())
-                .contains("http.port: 127.0.0.1:")
-                .contains("cannot be listened");
+                .contains("http.port: cannot listen on 127.0.0.1:");
     }
 
     @Test
     void nonLocalBindAddressIsReported() {
         assertThat(run("config check", "bind=192.0.2.1")).isEqualTo(2);
-        assertThat(output.toString()).contains("bind: 192.0.2.1 is no address of this machine");
+        assertThat(output.toString()).contains("bind: 192.0.2.1 is not an address of this machine");
     }
 
     @Test

@@ -31,7 +31,7 @@ class JournalCommandTest {
         Path missing = directory.resolve("none");
 
         assertThat(run("verify", "--data", missing.toString())).isEqualTo(ExitCode.NOT_FOUND);
-        assertThat(err.toString()).contains("there is no data directory");
+        assertThat(err.toString()).contains("Data directory " + missing + " does not exist");
         assertThat(missing).doesNotExist();
     }
 

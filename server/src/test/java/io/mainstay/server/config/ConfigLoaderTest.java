@@ -87,18 +87,18 @@ class ConfigLoaderTest {
                     http.port               | -1       | http.port is "-1", allowed: 0 to 65,535
                     http.port               | eight    | http.port is "eight", allowed: 0 to 65,535
                     http.enabled            | yes      | http.enabled is "yes", allowed: true or false
-                    data.dir                | ~/data   | data.dir is "~/data", but only a shell replaces ~: write the whole path, or ./~ for a folder of that name
+                    data.dir                | ~/data   | data.dir is "~/data", but only a shell expands ~: use the full path, or ./~ for a directory of that name
                     log.format              | xml      | log.format is "xml", allowed: auto, text, json
                     journal.segment-bytes   | 1KiB     | journal.segment-bytes is "1KiB", allowed: 16,777,216 to 1,073,741,824 bytes
                     journal.segment-bytes   | 16777217 | journal.segment-bytes is "16777217", allowed: a multiple of 4,096
                     journal.segment-bytes   | 64 parsec | journal.segment-bytes is "64 parsec", allowed: 16,777,216 to 1,073,741,824 bytes
                     tls.key                 | a.pem    | TLS needs both tls.certificate and tls.key; only tls.key is set
-                    traces.sample-ratio     | 1.5      | traces.sample-ratio is "1.5", allowed: 0 to 1, as 0.01
-                    traces.otlp-endpoint    | localhost:4318 | traces.otlp-endpoint is "localhost:4318", allowed: a URL that begins with http:// or https:// and names a host, without user, query and fragment
+                    traces.sample-ratio     | 1.5      | traces.sample-ratio is "1.5", allowed: 0 to 1, for example 0.01
+                    traces.otlp-endpoint    | localhost:4318 | traces.otlp-endpoint is "localhost:4318", allowed: an http:// or https:// URL with a host, and without user, query or fragment
                     amqps.client-ca         | ca.pem   | amqps.client-ca is set, but TLS is off: set tls.certificate and tls.key
-                    backup.hours            | 2,24     | backup.hours is "2,24", allowed: hours of the day from 0 to 23, joined by commas, as 2,14
-                    backup.folder           | mainstay-data/backups | backup.folder is "mainstay-data/backups", which lies in the data directory: each backup would hold those before it; allowed: any other folder
-                    eureka.port             | 8700     | http.port and eureka.port are both 8700; give one of them another port or turn it off
+                    backup.hours            | 2,24     | backup.hours is "2,24", allowed: comma-separated hours of the day from 0 to 23, for example 2,14
+                    backup.folder           | mainstay-data/backups | backup.folder is "mainstay-data/backups", which is inside the data directory, so each backup would contain the earlier ones; allowed: any other directory
+                    eureka.port             | 8700     | http.port and eureka.port are both 8700; change one of the ports or disable its listener
                     """)
     void rejectionNamesKeyValueOriginAndAllowedValues(String key, String value, String message) {
         ConfigException rejection = rejected(null, Map.of(key, value));
@@ -122,7 +122,7 @@ class ConfigLoaderTest {
         Path yaml = file("http.port: 1\nlog.level: info\nhttp:\n  port: 2\n");
 
         assertThat(rejected(yaml, Map.of()))
-                .hasMessage(yaml + ":4: http.port is given twice, in line 1 and here");
+                .hasMessage(yaml + ":4: http.port is set twice, on line 1 and here");
     }
 
     @Test

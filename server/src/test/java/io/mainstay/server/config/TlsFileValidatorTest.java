@@ -94,10 +94,10 @@ class TlsFileValidatorTest {
     void swappedFilesAreDetected() {
         assertThat(problem(key, certificate))
                 .startsWith("tls.certificate: the file " + key)
-                .endsWith("holds no PEM certificate");
+                .endsWith("contains no PEM certificate");
         assertThat(problem(certificate, certificate))
                 .startsWith("tls.key: the file " + certificate)
-                .endsWith("holds no PEM private key");
+                .endsWith("contains no PEM private key");
     }
 
     @Test
@@ -123,6 +123,6 @@ class TlsFileValidatorTest {
                                 .generateKeyPair()
                                 .getPrivate()
                                 .getEncoded());
-        assertThat(problem(certificate, rsa)).contains("holds no key for the certificate's EC");
+        assertThat(problem(certificate, rsa)).contains("contains no key for the certificate's algorithm EC");
     }
 }

@@ -43,7 +43,7 @@ final class PeerCatalog {
         all.addAll(NodeFormats.ALL);
         all.addAll(BackupFormats.ALL);
         List<Field> fields = new ArrayList<>(List.of(CoordinationFormats.class.getFields()));
-        for (Class<?> type : MainSources.classesThatMention("Question<")) {
+        for (Class<?> type : MainSources.classesThatMention("RpcMethod<")) {
             fields.addAll(List.of(type.getDeclaredFields()));
         }
         for (Field field : fields) {

@@ -81,9 +81,9 @@ class NodeHistoryTest {
         assertThat(column(response, HistorySeries.READY)).hasSize(30).containsOnly(5L);
         assertThat(texts(response))
                 .containsExactly(
-                        "The node began, version 1",
+                        "The node started, version 1",
                         "Publishers are blocked: low on memory",
-                        "The node began, version 2; its last process was killed or broke off, last seen at 2027-01-15T08:02:30Z");
+                        "The node started, version 2; the previous process was killed or crashed, last seen at 2027-01-15T08:02:30Z");
     }
 
     @Test
@@ -96,9 +96,9 @@ class NodeHistoryTest {
         next.recordStart("1");
         assertThat(texts(next.query(HOUR, NodeHistory.STEP_MS)))
                 .containsExactly(
-                        "The node began, version 1",
+                        "The node started, version 1",
                         "The node ended in order",
-                        "The node began, version 1");
+                        "The node started, version 1");
     }
 
     @Test

@@ -54,7 +54,7 @@ class ClusterStatusSnapshotTest {
     void secondOfTwoNodesCanStop() {
         ClusterStatusSnapshot two = snapshot(2, List.of(1), 1, 2);
         assertThat(two.canStop(1)).isFalse();
-        assertThat(two.stopMessage(1)).contains("it alone has a vote");
+        assertThat(two.stopMessage(1)).contains("it is the only voter");
         assertThat(two.canStop(2)).isTrue();
         assertThat(two.summary()).startsWith("Two nodes: without n1");
         assertThat(two.state()).as("as safe as two can be").isEqualTo(ClusterStatusSnapshot.State.HEALTHY);
@@ -64,8 +64,8 @@ class ClusterStatusSnapshotTest {
     void removedNodeBrieflyRemainsAVoter() {
         ClusterStatusSnapshot two = snapshot(2, List.of(1, 2, 3), 1, 2);
         assertThat(two.summary())
-                .isEqualTo("No node may be lost at this moment: a node was just taken out.");
-        assertThat(two.stopMessage(2)).endsWith("since a node was just taken out.");
+                .isEqualTo("No node may be lost at this moment: a node was just removed.");
+        assertThat(two.stopMessage(2)).endsWith("since a node was just removed.");
         assertThat(two.state()).isEqualTo(ClusterStatusSnapshot.State.DEGRADED);
     }
 
@@ -73,16 +73,16 @@ class ClusterStatusSnapshotTest {
     void anyOfThreeNodesCanStopWhileAllAreUp() {
         ClusterStatusSnapshot three = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
         assertThat(List.of(1, 2, 3)).allMatch(three::canStop);
-        assertThat(three.stopMessage(1)).contains("Its queues wait");
+        assertThat(three.stopMessage(1)).contains("Its queues are unavailable");
         assertThat(three.stopMessage(2)).doesNotContain("queues");
         assertThat(three.summary()).startsWith("Any one node may be lost");
         ClusterStatusSnapshot two = snapshot(3, List.of(1, 2, 3), 1, 3);
         assertThat(two.canStop(1)).isFalse();
         assertThat(two.canStop(2)).as("it is away already").isTrue();
-        assertThat(two.stopMessage(3)).contains("n2 is away");
+        assertThat(two.stopMessage(3)).contains("n2 is unreachable");
         assertThat(two.summary()).startsWith("No node may be lost at this moment: n2");
         ClusterStatusSnapshot one = snapshot(3, List.of(1, 2, 3), 1);
-        assertThat(one.summary()).startsWith("Nothing can be changed: n2, n3 are away");
+        assertThat(one.summary()).startsWith("The cluster has no quorum: n2, n3 are unreachable");
         assertThat(three.state()).isEqualTo(ClusterStatusSnapshot.State.HEALTHY);
         assertThat(two.state()).isEqualTo(ClusterStatusSnapshot.State.DEGRADED);
         assertThat(one.state()).isEqualTo(ClusterStatusSnapshot.State.HALTED);
@@ -107,14 +107,14 @@ class ClusterStatusSnapshotTest {
     void twoOfFiveCanFailUnlessBothHaveDataReplicas() {
         assertThat(five(1, 2, 3, 4, 5).summary())
                 .isEqualTo(
-                        "Any one node may be lost, or two of which one has no copies of queues.");
+                        "Any one node may be lost, or two if one of them has no data replicas.");
         ClusterStatusSnapshot four = five(1, 3, 4, 5);
         assertThat(four.summary())
-                .isEqualTo("No node with copies of queues may be lost at this moment: n2 is away.");
+                .isEqualTo("No node with data replicas may be lost at this moment: n2 is unreachable.");
         assertThat(four.canStop(5)).isTrue();
         assertThat(four.canStop(3)).isFalse();
         assertThat(five(1, 4, 5).summary())
-                .startsWith("Durable queues, topics and transactions stand still: n2, n3");
+                .startsWith("Durable queues, topics and transactions have no quorum: n2, n3");
     }
 
     @Test
@@ -155,7 +155,7 @@ class ClusterStatusSnapshotTest {
         assertThat(low.summary())
                 .startsWith("Any one node may be lost.")
                 .endsWith(" n3 is low on disk.");
-        assertThat(low.stopMessage(2)).endsWith("They then depend on n3, which is low on disk.");
+        assertThat(low.stopMessage(2)).endsWith("The cluster then depends on n3, which is low on disk.");
         assertThat(low.stopMessage(3)).doesNotContain("depend");
     }
 
@@ -166,7 +166,7 @@ class ClusterStatusSnapshotTest {
         assertThat(three.zoneMessage(Map.of(1, "a", 2, "b", 3, "c")))
                 .isEqualTo("Any one zone may be lost.");
         assertThat(three.zoneMessage(Map.of(1, "a", 2, "b", 3, "b")))
-                .endsWith("changed: b (n2, n3).");
+                .endsWith("quorum: b (n2, n3).");
     }
 
     @Test
@@ -186,12 +186,12 @@ class ClusterStatusSnapshotTest {
         assertThat(second.problem()).isEmpty();
         assertThat(second.losesData()).isFalse();
         assertThat(second.steps())
-                .anyMatch(step -> step.contains("of the 2 nodes that stay 1 votes"));
+                .anyMatch(step -> step.contains("of the 2 remaining nodes, 1 is a voter"));
         assertThat(NodeRemovalPlan.of(three, 1, List.of(), nodes -> 1).losesData()).isTrue();
         ClusterStatusSnapshot lost = snapshot(3, List.of(1, 2, 3), 2, 3);
         assertThat(NodeRemovalPlan.of(lost, 1, List.of(), nodes -> 1).losesData()).isTrue();
-        assertThat(NodeRemovalPlan.of(lost, 2, List.of(), nodes -> 1).problem()).contains("n1 is away");
+        assertThat(NodeRemovalPlan.of(lost, 2, List.of(), nodes -> 1).problem()).contains("n1 is unreachable");
         assertThat(NodeRemovalPlan.of(snapshot(2, List.of(1), 1, 2), 1, List.of(), nodes -> 1).problem())
-                .contains("it alone has a vote");
+                .contains("it is the only voter");
     }
 }

@@ -12,9 +12,9 @@ class NodeHealthTest {
     void severalDownRaftGroupsProduceOneMessage() {
         assertThat(NodeHealth.groupsDown("meta", Role.FENCED, 0))
                 .isEqualTo(
-                        "The raft group meta is out of service (FENCED): the services and queues in it take no changes");
+                        "Raft group meta is out of service (FENCED): the services and queues in it accept no changes");
         assertThat(NodeHealth.groupsDown("meta", Role.FENCED, 17))
                 .isEqualTo(
-                        "The raft group meta is out of service (FENCED), and 17 more: the services and queues in them take no changes");
+                        "Raft group meta is out of service (FENCED), and 17 more: the services and queues in them accept no changes");
     }
 }

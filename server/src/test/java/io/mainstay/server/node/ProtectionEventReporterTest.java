@@ -24,7 +24,7 @@ class ProtectionEventReporterTest {
         tick(0, Map.of());
         tick(1, Map.of("SVC-3", "50 of 50 instances of SVC-3 fell silent."));
         Map<String, String> all = new LinkedHashMap<>();
-        all.put("all services together", "500 of 2000 instances fell silent.");
+        all.put("the whole registry", "500 of 2000 instances fell silent.");
         IntStream.range(0, 10).forEach(i -> all.put("SVC-" + i, "and so did these."));
         tick(2, all);
         tick(3, Map.of("SVC-7", "it is the last one."));
@@ -34,7 +34,7 @@ class ProtectionEventReporterTest {
         assertThat(reported)
                 .containsExactly(
                         "500 of 2000 instances fell silent.",
-                        "Evictions go on after 13 s; they were held for all services together, SVC-0, SVC-1, SVC-2, SVC-3 and 6 more");
+                        "Evictions resumed after 13 s; they were suspended for the whole registry, SVC-0, SVC-1, SVC-2, SVC-3 and 6 more");
     }
 
     @Test
@@ -48,6 +48,6 @@ class ProtectionEventReporterTest {
         assertThat(reported)
                 .containsExactly(
                         "why",
-                        "Evictions are held for more: SVC-1, SVC-2, SVC-3, SVC-4, SVC-5 and 1 more");
+                        "Evictions are also suspended for: SVC-1, SVC-2, SVC-3, SVC-4, SVC-5 and 1 more");
     }
 }

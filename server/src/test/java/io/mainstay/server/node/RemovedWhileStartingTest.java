@@ -62,7 +62,7 @@ class RemovedWhileStartingTest {
             ServerModules house = ServerModules.MAINSTAY.with(context -> new Waiting(one));
             assertThatThrownBy(() -> nodes.restart("three", house))
                     .isInstanceOf(NodeStartException.class)
-                    .hasMessageContaining("was taken out of its cluster");
+                    .hasMessageContaining("was removed from its cluster");
             assertThat(Thread.interrupted()).isFalse();
         }
     }

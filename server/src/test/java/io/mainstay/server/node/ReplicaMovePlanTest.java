@@ -105,10 +105,10 @@ class ReplicaMovePlanTest {
     @Test
     void nothingMovesWhileAReplicaIsMissingOrMoving() {
         assertThat(ReplicaMovePlan.best(snapshot(3, 1, 2, 3), members).problem())
-                .contains("n3 is away");
+                .contains("n3 is unreachable");
         member(1, "", Map.of("copies", "elsewhere"));
         assertThat(ReplicaMovePlan.best(snapshot(0, 1, 2, 3), members).problem())
-                .contains("n1 are to move", "mainstay cluster move-copies n1 --undo");
+                .contains("n1 are waiting to move", "mainstay cluster move-copies n1 --undo");
         assertThat(ReplicaMovePlan.of(snapshot(0, 2, 3, 4), members, 2, 1).problem())
                 .as("that is over")
                 .isEmpty();
@@ -118,7 +118,7 @@ class ReplicaMovePlanTest {
     void requestedMoveIsValidated() {
         ClusterStatusSnapshot now = snapshot(0, 1, 2, 3);
         assertThat(ReplicaMovePlan.of(now, members, 1, 4).moves()).hasSize(1);
-        assertThat(ReplicaMovePlan.of(now, members, 4, 5).problem()).contains("has no copies");
+        assertThat(ReplicaMovePlan.of(now, members, 4, 5).problem()).contains("has no data replicas");
         assertThat(ReplicaMovePlan.of(now, members, 1, 2).problem()).contains("already");
         setCapacity(4, 11, 0);
         assertThat(ReplicaMovePlan.of(now, members, 1, 4).problem()).contains("too small");
@@ -168,12 +168,12 @@ class ReplicaMovePlanTest {
         member(5, "", Map.of("copies", "wanted"));
         assertThat(progress(0, 1, 2, 3).describe())
                 .isEqualTo(
-                        "The copies of n1 move to n5, which has those of 0 of 1" + " raft groups.");
+                        "The replicas of n1 are moving to n5, which has 0 of 1" + " raft groups.");
         assertThat(progress(5, 1, 2, 3).describe())
-                .contains("It is away", "mainstay cluster move-copies n1 --undo");
+                .contains("The target is unreachable", "mainstay cluster move-copies n1 --undo");
         ReplicaMoveProgress over = progress(0, 1, 2, 3, 5);
         assertThat(over.isTransferComplete()).isTrue();
-        assertThat(over.describe()).contains("n1, which lets go of its own.");
+        assertThat(over.describe()).contains("n1, which releases its own.");
         assertThat(ReplicaMoveProgress.of(snapshot(0, 2, 3, 5), members)).isNull();
     }
 
@@ -184,7 +184,7 @@ class ReplicaMovePlanTest {
         ReplicaMoveProgress moving = progress(0, 1, 2, 3);
         assertThat(moving.to()).isZero();
         assertThat(moving.isTransferComplete()).isFalse();
-        assertThat(moving.describe()).contains("no other node takes them", "--undo");
+        assertThat(moving.describe()).contains("there is no target node yet", "--undo");
     }
 
     private ReplicaMoveProgress progress(int unreachable, Integer... voters) {

@@ -29,12 +29,12 @@ class StartupProgressLoggerTest {
     void logsTheCurrentStepAndItsChanges() throws InterruptedException {
         AtomicInteger left = new AtomicInteger(7);
         try (StartupProgressLogger watch = new StartupProgressLogger(Duration.ofMillis(1), logged::add)) {
-            watch.step("reads the journal");
-            assertThat(next("it reads the journal")).startsWith("the node still starts, after ");
-            watch.step(() -> "has " + left.get() + " entries left");
-            next("it has 7 entries left");
+            watch.step("reading the journal");
+            assertThat(next("s: reading the journal")).startsWith("Still starting after ");
+            watch.step(() -> "applying the log: " + left.get() + " entries left");
+            next("s: applying the log: 7 entries left");
             left.set(3);
-            next("it has 3 entries left");
+            next("s: applying the log: 3 entries left");
         }
     }
 }

@@ -112,11 +112,11 @@ public final class NamespaceNetwork implements TestNetwork {
                             .start();
             holders.add(holder);
             if (holder.getInputStream().read() < 0) {
-                throw new IllegalStateException("no network namespace could be had");
+                throw new IllegalStateException("Cannot create a network namespace");
             }
             return holder.pid();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot run unshare", e);
+            throw new UncheckedIOException("Cannot run unshare", e);
         }
     }
 

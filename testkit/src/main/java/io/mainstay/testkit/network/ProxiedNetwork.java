@@ -92,7 +92,7 @@ public final class ProxiedNetwork implements TestNetwork {
     public void cut(int from, int to) {
         FaultProxy link = links.get(linkAddress(from, to));
         if (link == null) {
-            throw new IllegalArgumentException("no link leads from " + from + " to " + to);
+            throw new IllegalArgumentException("No link from " + from + " to " + to);
         }
         link.halfOpen();
         cutLinks.add(link);

@@ -39,10 +39,10 @@ final class SystemCommands {
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return new Result(process.waitFor(), output);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot run " + command.getFirst(), e);
+            throw new UncheckedIOException("Cannot run " + command.getFirst(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted at " + command.getFirst(), e);
+            throw new IllegalStateException("Interrupted while running " + command.getFirst(), e);
         }
     }
 }

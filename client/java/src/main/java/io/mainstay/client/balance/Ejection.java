@@ -15,7 +15,7 @@ public record Ejection(int responses, Duration first, Duration longest) {
     public Ejection {
         if (responses < 1 || first.isNegative() || first.isZero() || longest.compareTo(first) < 0) {
             throw new IllegalArgumentException(
-                    "An ejection needs 1 response or more, a time above 0 and a longest time not below it.");
+                    "Invalid ejection rules: 'responses' must be at least 1, 'first' must be positive, and 'longest' must not be shorter than 'first'.");
         }
     }
 

@@ -122,7 +122,7 @@ public final class LoadBalancer {
     void onFailure(Member member, Failure failure, boolean trial) {
         if (member.stats().onFailure(failure, trial, rules, nanoTime.getAsLong())) {
             LOG.info(
-                    "{}/{} fails and gets no calls for a while",
+                    "Instance {}/{} is failing and was temporarily ejected from load balancing",
                     member.instance().service(),
                     member.instance().instanceId());
         }

@@ -41,7 +41,7 @@ public interface Policy {
                     return i;
                 }
             }
-            throw new AssertionError("a share lies within the total");
+            throw new AssertionError("The random offset must be below the total weight");
         };
     }
 

@@ -104,7 +104,7 @@ public final class CallPolicies implements AutoCloseable {
     private void warnOnce(String reason) {
         if (!warned) {
             LOG.warn(
-                    "Policies for calls cannot be read from {}, the last ones stay: {}", node, reason);
+                    "Cannot fetch call policies from {}; keeping the cached policies: {}", node, reason);
         }
         warned = true;
     }

@@ -8,6 +8,6 @@ public final class CallTimeoutException extends InterruptedIOException {
     private static final long serialVersionUID = 1;
 
     public CallTimeoutException(String service, long afterMs) {
-        super(service + " did not answer within " + afterMs + " ms");
+        super(service + " did not respond within " + afterMs + " ms");
     }
 }

@@ -56,7 +56,7 @@ final class CircuitBreakerBulkhead {
         waiting.removeIf(waiter -> waiter.permit.isDone());
         CallRefusedException full =
                 new CallRefusedException(
-                        "%d calls to %s are under way, and no place was free within %d ms"
+                        "Bulkhead full: %d calls to %s are in flight, and no permit was available within %d ms"
                                 .formatted(max, service, policy.waitMs()));
         if (waiting.size() >= policy.mostWaiting()) {
             return CompletableFuture.failedFuture(full);
@@ -110,7 +110,7 @@ final class CircuitBreakerBulkhead {
         }
         if (trialInFlight || openUntilNanos - System.nanoTime() > 0) {
             throw new CallRefusedException(
-                    service + " has failed too often and is left alone for a while");
+                    service + " was not called: its circuit breaker is open after too many failures");
         }
         trialInFlight = true;
         return true;

@@ -63,7 +63,7 @@ public final class GuardedCall implements AutoCloseable {
     public long begin() throws CallRefusedException {
         if (served.leftMs() <= 0) {
             throw new CallRefusedException(
-                    service + " is not asked: who waits for the answer has given up");
+                    service + " was not called: the deadline of the incoming request has passed");
         }
         trial = state.admitAttempt(service, policy);
         attempts++;

@@ -151,7 +151,7 @@ public final class GuardedCalls {
             }
             AbandonableAttempt.closeQuietly(response);
         } catch (IOException failed) {
-            LOG.debug("{} has no answer, its fallback is given", service, failed);
+            LOG.debug("Call to {} failed; returning its fallback", service, failed);
         }
         return fallback.apply(configured);
     }
@@ -181,7 +181,7 @@ public final class GuardedCalls {
 
     static InterruptedIOException interrupted(InterruptedException interruption) {
         Thread.currentThread().interrupt();
-        InterruptedIOException exception = new InterruptedIOException("interrupted during a call");
+        InterruptedIOException exception = new InterruptedIOException("Interrupted during a call");
         exception.initCause(interruption);
         return exception;
     }

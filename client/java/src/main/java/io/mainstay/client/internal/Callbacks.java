@@ -38,11 +38,11 @@ public final class Callbacks implements AutoCloseable {
                         try {
                             callback.run();
                         } catch (RuntimeException | Error e) {
-                            LOG.warn("A listener of the Mainstay client threw; it stays", e);
+                            LOG.warn("A Mainstay client listener threw an exception; the listener stays registered", e);
                         }
                     });
         } catch (RejectedExecutionException closed) {
-            LOG.debug("The client is closed; a listener is not told");
+            LOG.debug("The client is closed; skipping a listener callback");
         }
     }
 
@@ -55,7 +55,7 @@ public final class Callbacks implements AutoCloseable {
         }
         try {
             if (!executor.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("A listener did not return within {} ms of the client's end", CLOSE_TIMEOUT_MS);
+                LOG.warn("A listener did not return within {} ms of closing the client", CLOSE_TIMEOUT_MS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -81,7 +81,7 @@ public final class GrpcTransport implements Transport {
                         () ->
                                 listener.ended(
                                         true,
-                                        "The trusted certificates cannot be used: "
+                                        "Cannot load the trusted certificates: "
                                                 + e.getMessage()));
                 return new NoOpStream();
             }
@@ -99,7 +99,7 @@ public final class GrpcTransport implements Transport {
         try {
             return new URI("dns", "", "/" + address, null).toString();
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException("'%s' is no address.".formatted(address), e);
+            throw new IllegalArgumentException("Invalid address '%s'.".formatted(address), e);
         }
     }
 
@@ -195,7 +195,7 @@ public final class GrpcTransport implements Transport {
         }
         String reason = cause == null || cause.getMessage() == null ? "" : cause.getMessage();
         if (text == null) {
-            return reason.isEmpty() ? "The node ended the stream: " + status.getCode() : reason;
+            return reason.isEmpty() ? "The node closed the stream: " + status.getCode() : reason;
         }
         return reason.isEmpty() || text.contains(reason) ? text : text + ": " + reason;
     }

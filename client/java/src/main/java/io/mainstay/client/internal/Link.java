@@ -166,10 +166,10 @@ public final class Link {
                     stream = null;
                     generation++;
                     cancelTimer.run();
-                    setPhase(Phase.CLOSED, "The client was closed.");
+                    setPhase(Phase.CLOSED, "The client is closed.");
                     subscriptions.onDisconnected();
                     registrations.close();
-                    failListRequests("The client was closed.");
+                    failListRequests("The client is closed.");
                     if (current == null || !connected) {
                         transport.close();
                         done.complete(null);
@@ -205,7 +205,7 @@ public final class Link {
         } catch (RuntimeException e) {
             // What the application gave, credentials or an address, is of no use now; it may be
             // later.
-            onConnectionLost(false, "The connection could not be begun: " + e);
+            onConnectionLost(false, "Cannot open the connection: " + e);
             return;
         }
         stream = opened;
@@ -217,7 +217,7 @@ public final class Link {
                                 opened.abandon();
                                 onConnectionLost(
                                         false,
-                                        "%s did not answer within %d s."
+                                        "%s did not respond within %d s."
                                                 .formatted(target, HANDSHAKE_TIMEOUT_MS / 1_000));
                             }
                         });
@@ -252,7 +252,7 @@ public final class Link {
             case RESULT -> registrations.onResult(frame.getResult());
             case UPDATE -> {
                 if (!subscriptions.onUpdate(frame.getUpdate())) {
-                    abandon("The node's update does not fit what this client knows.");
+                    abandon("The node's update does not match the client's revision.");
                 }
             }
             case LOST -> registrations.onLeasesLost(frame.getLost());
@@ -334,7 +334,7 @@ public final class Link {
     }
 
     private void onPause(long ms) {
-        LOG.warn("This process stood still for about {} ms; its views may be old", ms);
+        LOG.warn("This process was paused for about {} ms; its service views may be stale", ms);
         state =
                 new ClientState(
                         state.phase(),
@@ -365,7 +365,7 @@ public final class Link {
         long now = loop.nanoTime();
         long idleMs = TimeUnit.NANOSECONDS.toMillis(now - lastReceivedNanos);
         if (idleMs > leaseMs) {
-            abandon("The node was not heard for %d ms.".formatted(idleMs));
+            abandon("No response from the node for %d ms.".formatted(idleMs));
         } else if (paused || idleMs >= leaseMs / 3) {
             sendPing();
         } else if (TimeUnit.NANOSECONDS.toMillis(now - lastSentNanos) >= heartbeatMs / 2) {
@@ -392,11 +392,11 @@ public final class Link {
         addressIndex++;
         long delayMs = rejected ? rejectionBackoff.nextMs() : reconnectBackoff.nextMs();
         if (rejected) {
-            LOG.error("{} refuses this client: {} Next try in {} ms", state.address(), reason, delayMs);
+            LOG.error("Node {} rejected this client: {} Retrying in {} ms", state.address(), reason, delayMs);
         } else if (wasConnected) {
-            LOG.warn("Lost {}: {} Next try in {} ms", state.address(), reason, delayMs);
+            LOG.warn("Lost the connection to {}: {} Retrying in {} ms", state.address(), reason, delayMs);
         } else {
-            LOG.info("Could not connect to {}: {} Next try in {} ms", state.address(), reason, delayMs);
+            LOG.info("Could not connect to {}: {} Retrying in {} ms", state.address(), reason, delayMs);
         }
         setPhase(rejected ? Phase.REFUSED : Phase.WAITING, reason);
         int now = generation;

@@ -30,7 +30,7 @@ final class MessageMarshaller<T extends MessageLite> implements Marshaller<T> {
             return parser.parseFrom(stream);
         } catch (InvalidProtocolBufferException e) {
             throw Status.INTERNAL
-                    .withDescription("The node sent what is no frame.")
+                    .withDescription("The node sent a malformed frame.")
                     .withCause(e)
                     .asRuntimeException();
         }

@@ -36,7 +36,7 @@ final class RegistrationTracker {
     /// What a node reads as one frame.
     private static final int MAX_FRAME_BYTES = 512 << 10;
 
-    private static final String CLOSED = "The client was closed.";
+    private static final String CLOSED = "The client is closed.";
 
     private final Loop loop;
     private final Consumer<ClientFrame> sender;
@@ -94,7 +94,7 @@ final class RegistrationTracker {
         waiting.forEach(
                 drain ->
                         drain.completeExceptionally(
-                                new RefusedException("The connection was lost meanwhile.")));
+                                new RefusedException("The connection was lost before the node responded.")));
     }
 
     /// Nobody waits for what will not be said any more.
@@ -146,7 +146,7 @@ final class RegistrationTracker {
                                     key.getInstanceId()));
             if (registration != null && !registration.cancelled) {
                 LOG.info(
-                        "The lease of {}/{} was over; it is registered again",
+                        "Lease of {}/{} expired; registering the instance again",
                         key.getService(),
                         key.getInstanceId());
                 registration.sendRequest();
@@ -209,7 +209,7 @@ final class RegistrationTracker {
             if (request.getSerializedSize() > MAX_FRAME_BYTES) {
                 // The node would end the stream, and all other registrations with it.
                 reject(
-                        "It has %d bytes, a node takes %d."
+                        "Registration too large: %d bytes, the node's limit is %d."
                                 .formatted(request.getSerializedSize(), MAX_FRAME_BYTES));
                 return;
             }
@@ -231,7 +231,7 @@ final class RegistrationTracker {
                     rejected = true;
                     settled = true;
                     LOG.warn(
-                            "{}/{} is not registered: {}",
+                            "Registration of {}/{} rejected: {}",
                             key.service(),
                             key.instanceId(),
                             result.getMessage());
@@ -259,7 +259,7 @@ final class RegistrationTracker {
         }
 
         void onReplaced() {
-            reject("The same instance was registered once more.");
+            reject("Replaced by a newer registration of the same instance.");
         }
 
         void reject(String reason) {
@@ -317,7 +317,7 @@ final class RegistrationTracker {
             if (!other.service().equals(key.service())
                     || !other.instanceId().equals(key.instanceId())) {
                 throw new IllegalArgumentException(
-                        "An update keeps service and instance id (%s/%s); register the other one."
+                        "An update cannot change the service or instance id (%s/%s); register a new instance instead."
                                 .formatted(key.service(), key.instanceId()));
             }
             instance = other;

@@ -65,7 +65,7 @@ final class SubscriptionTracker {
     Subscription subscribe(String name, Selector selector) {
         if (name.isBlank() || ProtoConverter.service(name).length() > MAX_NAME_CHARS) {
             throw new IllegalArgumentException(
-                    "A service has a name of 1 to %d characters.".formatted(MAX_NAME_CHARS));
+                    "A service name must have 1 to %d characters.".formatted(MAX_NAME_CHARS));
         }
         LocalSubscription subscription = new LocalSubscription(this, name.toLowerCase(Locale.ROOT), selector, callbacks);
         loop.execute(() -> add(subscription));
@@ -78,7 +78,7 @@ final class SubscriptionTracker {
         }
         if (services.size() >= MAX_SERVICES && !services.containsKey(subscription.service())) {
             LOG.error(
-                    "Nothing will be known of {}: this process is told of {} services, the most there may be; close subscriptions",
+                    "Cannot subscribe to {}: this client has reached the limit of {} services. Its view stays unknown; close unused subscriptions",
                     subscription.service(),
                     MAX_SERVICES);
             return;
@@ -197,7 +197,7 @@ final class SubscriptionTracker {
             }
             case REVISION_MISMATCH -> {
                 LOG.warn(
-                        "The node's update of {} leads from revision {}, this client has {}; it connects anew",
+                        "Update of {} starts at revision {}, but this client has revision {}; reconnecting",
                         service.name,
                         update.getFromRevision(),
                         service.revision);
@@ -342,7 +342,7 @@ final class SubscriptionTracker {
                     wireInstances.put(id, one);
                 } catch (IllegalArgumentException e) {
                     // One that nobody can call is no reason to lose the others.
-                    LOG.warn("The instance {}/{} is left out: {}", name, id, e.getMessage());
+                    LOG.warn("Skipping invalid instance {}/{}: {}", name, id, e.getMessage());
                     instances.remove(id);
                     wireInstances.remove(id);
                 }

@@ -66,7 +66,7 @@ public final class ThreadLoop implements Loop, AutoCloseable {
             try {
                 work.run();
             } catch (RuntimeException | Error e) {
-                LOG.error("The Mainstay client met a defect of its own; it goes on", e);
+                LOG.error("Unexpected error in the Mainstay client (a bug); the event loop continues", e);
             }
         };
     }

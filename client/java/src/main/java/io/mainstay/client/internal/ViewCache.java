@@ -80,14 +80,14 @@ final class ViewCache {
         Path file = file(directory, service, selector);
         try {
             if (Files.size(file) > MAX_BYTES) {
-                throw new IOException("it is larger than a view can be");
+                throw new IOException("the file exceeds the max size of a view");
             }
             return Optional.of(parse(ByteBuffer.wrap(Files.readAllBytes(file)), service));
         } catch (NoSuchFileException none) {
             return Optional.empty();
         } catch (IOException e) {
             LOG.warn(
-                    "The cached view of {} is not used, {}: {}",
+                    "Ignoring the cached view of {} in {}: {}",
                     service,
                     file,
                     e.getMessage());
@@ -97,11 +97,11 @@ final class ViewCache {
 
     private static Snapshot parse(ByteBuffer file, String service) throws IOException {
         if (file.remaining() < HEADER_BYTES || file.getInt() != MAGIC) {
-            throw new IOException("it is no file of a view");
+            throw new IOException("not a view cache file");
         }
         int crc = file.getInt();
         if (crc != checksum(file)) {
-            throw new IOException("it is damaged");
+            throw new IOException("the file is corrupt (checksum mismatch)");
         }
         long savedAtMs = file.getLong();
         byte[] cluster = new byte[file.getShort()];
@@ -109,11 +109,11 @@ final class ViewCache {
         try {
             Update update = Update.parseFrom(file);
             if (!update.getService().equals(ProtoConverter.service(service))) {
-                throw new IOException("it is of " + update.getService());
+                throw new IOException("the file belongs to service " + update.getService());
             }
             return new Snapshot(new String(cluster, StandardCharsets.UTF_8), savedAtMs, update);
         } catch (InvalidProtocolBufferException e) {
-            throw new IOException("it is damaged", e);
+            throw new IOException("the file is corrupt (malformed update)", e);
         }
     }
 
@@ -127,7 +127,7 @@ final class ViewCache {
         try {
             Path directory = file.toAbsolutePath().getParent();
             if (directory == null) {
-                throw new IOException("it is in no directory");
+                throw new IOException("the file has no parent directory");
             }
             Files.createDirectories(directory);
             Path tempFile = Files.createTempFile(directory, "view", ".new");
@@ -142,7 +142,7 @@ final class ViewCache {
                 Files.deleteIfExists(tempFile);
             }
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("The view could not be kept in {}: {}", file, e.toString());
+            LOG.warn("Cannot write the view cache file {}: {}", file, e.toString());
         }
     }
 
@@ -175,7 +175,7 @@ final class ViewCache {
                             .digest(text.getBytes(StandardCharsets.UTF_8));
             return java.util.HexFormat.of().formatHex(digest, 0, 8);
         } catch (java.security.NoSuchAlgorithmException e) {
-            throw new AssertionError("every JVM has SHA-256", e);
+            throw new AssertionError("Every JVM supports SHA-256", e);
         }
     }
 }

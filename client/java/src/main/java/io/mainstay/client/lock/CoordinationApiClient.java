@@ -35,7 +35,7 @@ final class CoordinationApiClient {
 
     CoordinationApiClient(List<URI> nodes, Credentials credentials) {
         if (nodes.isEmpty()) {
-            throw new IllegalArgumentException("no node is named");
+            throw new IllegalArgumentException("At least one node address is required");
         }
         this.nodes = List.copyOf(nodes);
         this.credentials = credentials;
@@ -95,7 +95,7 @@ final class CoordinationApiClient {
         private Matcher field(String name, String value) {
             Matcher found = Pattern.compile("\"" + name + "\":" + value).matcher(body);
             if (!found.find()) {
-                throw new LockException("an answer without " + name + ": " + body);
+                throw new LockException("The node's response lacks the field " + name + ": " + body);
             }
             return found;
         }
@@ -129,7 +129,7 @@ final class CoordinationApiClient {
         void throwIfFailed() {
             if (status == 0 || status >= 300) {
                 throw new LockException(
-                        status == 0 ? "the node cannot be asked: " + body : status + ": " + body);
+                        status == 0 ? "The node is unreachable: " + body : status + ": " + body);
             }
         }
     }

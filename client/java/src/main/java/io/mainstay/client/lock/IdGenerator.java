@@ -114,7 +114,7 @@ public final class IdGenerator {
                 Thread.sleep(RETRY_BACKOFF_MS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new LockException("interrupted while the node was asked for ids");
+                throw new LockException("Interrupted while fetching an id span from the node");
             }
         }
     }

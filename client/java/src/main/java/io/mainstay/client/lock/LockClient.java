@@ -71,7 +71,7 @@ public final class LockClient implements AutoCloseable {
     /// @throws LockException if the node refuses, or the session ended while waiting
     public HeldLock lock(String name) throws InterruptedException {
         return take(name, ALL_PERMITS, ALL_PERMITS, FOREVER_MS)
-                .orElseThrow(() -> new LockException("the lock " + name + " did not come"));
+                .orElseThrow(() -> new LockException("Lock " + name + " was not acquired"));
     }
 
     /// @param wait zero: not at all
@@ -107,7 +107,7 @@ public final class LockClient implements AutoCloseable {
     /// @param data for others to see, such as an address
     public HeldLock join(String group, String data) throws InterruptedException {
         return take("group:" + group, 1, ALL_PERMITS, FOREVER_MS, data)
-                .orElseThrow(() -> new LockException("the group " + group + " cannot be joined"));
+                .orElseThrow(() -> new LockException("Group " + group + " could not be joined"));
     }
 
     /// Data of the members of a group, in the order in which they came.
@@ -220,7 +220,7 @@ public final class LockClient implements AutoCloseable {
                 return Optional.of(lockSession.newHeldLock(name, holder, response.number("token")));
             }
             if (lockSession.isLost()) {
-                throw new LockException("the session ended while waiting for the lock " + name);
+                throw new LockException("Session expired while waiting for lock " + name);
             }
             boolean busy = response.isConflict("busy");
             if (!busy && !response.isRetryable()) {
@@ -231,7 +231,7 @@ public final class LockClient implements AutoCloseable {
                 return Optional.empty();
             }
             if (Thread.interrupted()) {
-                throw new InterruptedException("while waiting for the lock " + name);
+                throw new InterruptedException("Interrupted while waiting for lock " + name);
             }
             if (!busy) {
                 Thread.sleep(RETRY_BACKOFF_MS);
@@ -241,7 +241,7 @@ public final class LockClient implements AutoCloseable {
 
     private synchronized LockSession session() throws InterruptedException {
         if (closed) {
-            throw new LockException("the client is closed");
+            throw new LockException("The lock client is closed");
         }
         LockSession current = session;
         if (current == null || current.isLost()) {

@@ -86,7 +86,7 @@ final class LockSession implements AutoCloseable {
                 }
                 pauseMs = Math.max(0, (nextHeartbeatNanos - System.nanoTime()) / 1_000_000 + 1);
             }
-            LOG.warn("the node was not heard for too long: others may have the locks");
+            LOG.warn("Lock session lost: no heartbeat was confirmed within the session timeout; other clients may now hold its locks");
             markLost();
         } catch (InterruptedException closed) {
             markLost();

@@ -77,7 +77,7 @@ class GuardedCallsTest {
             }
             assertThatThrownBy(() -> call("GET", 200))
                     .isInstanceOf(CallRefusedException.class)
-                    .hasMessage("orders is not asked: who waits for the answer has given up");
+                    .hasMessage("orders was not called: the deadline of the incoming request has passed");
         }
     }
 
@@ -185,7 +185,7 @@ class GuardedCallsTest {
                                             },
                                             response -> 200))
                     .isInstanceOf(CallTimeoutException.class)
-                    .hasMessage("orders did not answer within 1 ms");
+                    .hasMessage("orders did not respond within 1 ms");
             assertThatThrownBy(() -> abandoning.call("orders", "GET", () -> 200, Integer::intValue))
                     .isInstanceOf(CallRefusedException.class);
             end.countDown();

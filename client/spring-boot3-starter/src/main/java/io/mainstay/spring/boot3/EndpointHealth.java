@@ -25,7 +25,7 @@ final class EndpointHealth implements ApplicationHealth {
             throw new IllegalStateException(
                     "mainstay.discovery.health-check.group is '"
                             + group
-                            + "', and no health group has that name");
+                            + "', but no health group has that name");
         }
         return ApplicationHealth.of(found.getStatus().getCode());
     }

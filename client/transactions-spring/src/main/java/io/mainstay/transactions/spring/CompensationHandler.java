@@ -37,7 +37,7 @@ final class CompensationHandler {
         String name = request.pathVariable("step");
         SagaStep step = steps.findByName(name);
         if (step == null) {
-            return textResponse(HttpStatus.NOT_FOUND, "this release of the application has no such step");
+            return textResponse(HttpStatus.NOT_FOUND, "Unknown saga step in this version of the application");
         }
         Barrier barrier;
         try {
@@ -59,7 +59,7 @@ final class CompensationHandler {
             if (failed instanceof Error error) {
                 throw error;
             }
-            LOG.warn("step {} of a saga is not undone yet, the node asks again", name, failed);
+            LOG.warn("Compensation of saga step {} failed; the node will retry", name, failed);
             return textResponse(HttpStatus.INTERNAL_SERVER_ERROR, String.valueOf(failed.getMessage()));
         }
     }

@@ -68,7 +68,7 @@ final class DiscrepancyReporter implements SmartInitializingSingleton, AutoClose
                         "Transaction {}, branch {}: {}", discrepancy.gid(), discrepancy.branch(), discrepancy.what());
             }
         } catch (TransactionException | SQLException | RuntimeException e) {
-            LOG.info("The node was not told what this application has done: {}", e.toString());
+            LOG.info("Cannot report completed branches to the node: {}", e.toString());
         }
     }
 

@@ -39,12 +39,12 @@ final class IdempotentAdvice {
     private Rule rule(Method method) {
         Idempotent annotation = AnnotatedElementUtils.findMergedAnnotation(method, Idempotent.class);
         if (annotation == null) {
-            throw new IllegalStateException(method + " has no @Idempotent");
+            throw new IllegalStateException(method + " is not annotated with @Idempotent");
         }
         Class<?> result = method.getReturnType();
         if (result.isPrimitive() && result != void.class) {
             throw new IllegalStateException(
-                    "%s returns a primitive value, and @Idempotent has none for a call that comes again"
+                    "%s must not return a primitive type, because @Idempotent returns null for a duplicate call"
                             .formatted(method));
         }
         String group =
@@ -70,7 +70,7 @@ final class IdempotentAdvice {
                                 parameterNames));
         if (key == null || key.toString().isEmpty()) {
             throw new IllegalArgumentException(
-                    "%s has no key: '%s' is empty"
+                    "%s has no idempotency key: expression '%s' is null or empty"
                             .formatted(method, rule.key.getExpressionString()));
         }
         Barrier barrier =

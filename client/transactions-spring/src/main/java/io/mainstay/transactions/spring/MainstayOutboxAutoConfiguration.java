@@ -51,7 +51,7 @@ public class MainstayOutboxAutoConfiguration {
                     Connection connection = broker.createConnection();
                     var channel = connection.getDelegate();
                     if (channel == null) {
-                        throw new IOException("the connection of Spring AMQP is none to a broker");
+                        throw new IOException("The Spring AMQP connection has no underlying broker connection");
                     }
                     return channel.createChannel();
                 },

@@ -48,7 +48,7 @@ public class OutboxTemplate {
     public void send(OutboxMessage message) {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
             throw new IllegalStateException(
-                    "a message of the outbox belongs to a transaction: call this in a method with @Transactional");
+                    "An outbox message requires an active transaction: call this from a @Transactional method");
         }
         Connection connection = DataSourceUtils.getConnection(database);
         try {
@@ -58,7 +58,7 @@ public class OutboxTemplate {
                     new SQLStateSQLExceptionTranslator()
                             .translate("writing to the outbox", null, e);
             throw translated == null
-                    ? new IllegalStateException("the outbox cannot be written", e)
+                    ? new IllegalStateException("Cannot write to the outbox", e)
                     : translated;
         } finally {
             DataSourceUtils.releaseConnection(connection, database);

@@ -57,7 +57,7 @@ final class SagaAdvice {
         try {
             transaction = client.get().tcc(timeout);
         } catch (TransactionException e) {
-            throw new SagaException("the saga could not begin: " + e.getMessage(), e);
+            throw new SagaException("Cannot begin the saga: " + e.getMessage(), e);
         }
         current.set(transaction);
         Object result;
@@ -73,12 +73,12 @@ final class SagaAdvice {
             transaction.confirm();
         } catch (TransactionException.Undecided e) {
             throw new SagaException(
-                    "all steps of the saga %s are done, and the node did not say whether it took that: it undoes them if it did not"
+                    "Outcome of saga %s is unknown: all steps succeeded, but the node did not confirm the commit. If it did not commit, it will compensate the steps"
                             .formatted(transaction.gid()),
                     e);
         } catch (TransactionException e) {
             throw new SagaException(
-                    "the saga %s took too long and is undone".formatted(transaction.gid()), e);
+                    "Saga %s timed out and is being compensated".formatted(transaction.gid()), e);
         }
         return result;
     }
@@ -105,12 +105,12 @@ final class SagaAdvice {
                             "", address + step.name(), step.payload(call.getArguments(), json));
         } catch (TransactionException e) {
             throw new SagaException(
-                    "step %s was not begun: %s".formatted(step.name(), e.getMessage()), e);
+                    "Saga step %s was not started: %s".formatted(step.name(), e.getMessage()), e);
         }
         TransactionalBarrierRunner.Result result = barrierRunner.get().run(Barrier.of(branch), call::proceed);
         if (!result.done()) {
             throw new SagaException(
-                    "the saga %s is being undone: step %s comes too late"
+                    "Saga %s is already being compensated; step %s was not run"
                             .formatted(transaction.gid(), step.name()));
         }
         return result.value();

@@ -30,7 +30,7 @@ record SagaStep(String name, String bean, Method action, Method compensation) {
                         .orElseThrow(
                                 () ->
                                         new IllegalStateException(
-                                                "%s is undone by a public method '%s' with the same parameters or none, and %s has no such"
+                                                "%s requires a public compensation method '%s' with the same parameters or none, but %s has no such method"
                                                         .formatted(
                                                                 action,
                                                                 annotation.value(),
@@ -54,7 +54,7 @@ record SagaStep(String name, String bean, Method action, Method compensation) {
         @Nullable Object[] arguments = new Object[types.length];
         String[] encoded = (String[]) json.read(payload, String[].class);
         if (encoded == null || encoded.length < types.length) {
-            throw new IOException(name + " is undone with fewer parameters than it has");
+            throw new IOException(name + " cannot be compensated: the payload has fewer arguments than the method has parameters");
         }
         for (int i = 0; i < types.length; i++) {
             arguments[i] = encoded[i].equals("null") ? null : json.read(encoded[i], types[i]);

@@ -43,7 +43,7 @@ final class SagaStepRegistry implements SmartInitializingSingleton {
                             SagaStep other = byName.putIfAbsent(step.name(), step);
                             if (other != null) {
                                 throw new IllegalStateException(
-                                        "two methods with @Compensate have one name: %s and %s"
+                                        "Two @Compensate methods have the same step name: %s and %s"
                                                 .formatted(other.action(), method));
                             }
                             byAction.put(method, step);

@@ -41,7 +41,7 @@ final class SpringJsonCodec {
                                         .orElseThrow(
                                                 () ->
                                                         new IllegalStateException(
-                                                                "sagas and the outbox need Jackson on the class path"));
+                                                                "Sagas and the outbox require Jackson on the class path"));
     }
 
     String write(Object value, Type type) {
@@ -61,7 +61,7 @@ final class SpringJsonCodec {
             }
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "%s cannot be written as JSON".formatted(type.getTypeName()), e);
+                    "Cannot serialize %s as JSON".formatted(type.getTypeName()), e);
         }
         return out.bytes.toString(StandardCharsets.UTF_8);
     }

@@ -49,7 +49,7 @@ public final class Barrier {
         public Call {
             if (type.isEmpty() || gid.isEmpty() || branch.isEmpty() || op.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "this is no call of a branch: trans_type, gid, branch_id and op are needed, not "
+                        "Not a branch call: trans_type, gid, branch_id and op are required, but got "
                                 + type
                                 + ", "
                                 + gid
@@ -125,7 +125,7 @@ public final class Barrier {
     public boolean run(Connection connection, Work work) throws SQLException {
         if (connection.getAutoCommit()) {
             throw new IllegalArgumentException(
-                    "the connection commits each statement by itself; the barrier needs a transaction");
+                    "The barrier requires a transaction, but the connection is in auto-commit mode");
         }
         count++;
         String compensatedOp = COMPENSATED_OP.get(call.op());

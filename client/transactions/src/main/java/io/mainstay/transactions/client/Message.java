@@ -58,7 +58,7 @@ public final class Message {
         // node asks when its time has come.
         if (!Barrier.ofMessage(gid).run(database, work)) {
             throw new TransactionException.Failed(
-                    "the node asked for the transaction before it was committed");
+                    "Message aborted: the node checked back before the local transaction committed");
         }
         try {
             client.callCoordinator("submit", fields);

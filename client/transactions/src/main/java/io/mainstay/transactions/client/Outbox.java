@@ -25,7 +25,7 @@ public final class Outbox {
     public static void add(Connection connection, OutboxMessage message) throws SQLException {
         if (connection.getAutoCommit()) {
             throw new IllegalArgumentException(
-                    "the connection commits each statement by itself; a message belongs to a transaction");
+                    "An outbox message requires a transaction, but the connection is in auto-commit mode");
         }
         try (PreparedStatement insert =
                 connection.prepareStatement(

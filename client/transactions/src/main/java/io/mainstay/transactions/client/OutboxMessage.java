@@ -22,7 +22,7 @@ public record OutboxMessage(
         headers = Map.copyOf(headers);
         if (QueryStringCodec.format(headers).length() > MAX_HEADER_CHARS) {
             throw new IllegalArgumentException(
-                    "the headers of a message in the outbox have more than %d characters"
+                    "The headers of an outbox message exceed the limit of %d characters"
                             .formatted(MAX_HEADER_CHARS));
         }
     }

@@ -130,11 +130,11 @@ public final class OutboxRelay implements AutoCloseable {
         if (!problem.equals(lastProblem) && !closed) {
             lastProblem = problem;
             if (problem.isEmpty()) {
-                LOG.log(System.Logger.Level.INFO, "messages of the outbox are sent again");
+                LOG.log(System.Logger.Level.INFO, "Outbox publishing has resumed");
             } else {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "messages of the outbox wait in their table, and are tried again every {0}: {1}",
+                        "Cannot publish outbox messages; they stay in the table and are retried every {0}: {1}",
                         pollInterval,
                         problem);
             }
@@ -218,7 +218,7 @@ public final class OutboxRelay implements AutoCloseable {
                     bounced ->
                             returned.put(
                                     bounced.getProperties().getMessageId(),
-                                    "no queue is bound for what is published to exchange '%s' with routing key '%s'"
+                                    "unroutable message: no queue is bound to exchange '%s' with routing key '%s'"
                                             .formatted(bounced.getExchange(), bounced.getRoutingKey())));
         }
         return open;
@@ -231,7 +231,7 @@ public final class OutboxRelay implements AutoCloseable {
             try {
                 broker.close(old);
             } catch (IOException | RuntimeException e) {
-                LOG.log(System.Logger.Level.DEBUG, "a channel was closed already", e);
+                LOG.log(System.Logger.Level.DEBUG, "The channel was already closed", e);
             }
         }
     }

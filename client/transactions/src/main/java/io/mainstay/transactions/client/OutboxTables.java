@@ -119,7 +119,7 @@ final class OutboxTables {
                                 "select name, last_number from outbox_publisher where id = 1 for update");
                 ResultSet found = lock.executeQuery()) {
             if (!found.next()) {
-                throw new SQLException("the table outbox_publisher has lost its row");
+                throw new SQLException("The row with id 1 is missing from table outbox_publisher");
             }
             publisher = found.getString(1);
             lastSequence = found.getLong(2);

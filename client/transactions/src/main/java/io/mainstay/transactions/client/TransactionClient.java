@@ -134,10 +134,10 @@ public final class TransactionClient {
                 lastFailure = e;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new TransactionException.Undecided("interrupted while waiting", e);
+                throw new TransactionException.Undecided("Interrupted while waiting for the node", e);
             }
         }
-        String message = base + " gave no answer to " + call;
+        String message = base + " did not respond to " + call;
         throw lastFailure == null
                 ? new TransactionException.Undecided(message)
                 : new TransactionException.Undecided(message, lastFailure);
@@ -145,7 +145,7 @@ public final class TransactionClient {
 
     private static void checkStatus(String call, HttpResponse<String> response)
             throws TransactionException {
-        String message = "%s answered %d: %s".formatted(call, response.statusCode(), response.body());
+        String message = "%s returned HTTP %d: %s".formatted(call, response.statusCode(), response.body());
         switch (response.statusCode()) {
             case OK -> {
                 // As it should be.
@@ -172,14 +172,14 @@ public final class TransactionClient {
             String body = response.body();
             if (response.statusCode() / 100 != 2 || body.contains("FAILURE")) {
                 throw new TransactionException.Failed(
-                        "%s answered %d: %s".formatted(address, response.statusCode(), body));
+                        "%s returned HTTP %d: %s".formatted(address, response.statusCode(), body));
             }
             return body;
         } catch (IOException e) {
-            throw new TransactionException(address + " gave no answer", e);
+            throw new TransactionException(address + " did not respond", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new TransactionException("interrupted while waiting for " + address, e);
+            throw new TransactionException("Interrupted while waiting for " + address, e);
         }
     }
 

@@ -201,6 +201,6 @@ abstract class BarrierContract {
     @Test
     void queryWithoutBranchFieldsIsRejected() {
         assertThatThrownBy(() -> Barrier.of("gid=1&op=action"))
-                .hasMessageContaining("trans_type, gid, branch_id and op are needed");
+                .hasMessageContaining("trans_type, gid, branch_id and op are required");
     }
 }

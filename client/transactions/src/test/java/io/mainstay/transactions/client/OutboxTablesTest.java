@@ -85,7 +85,7 @@ class OutboxTablesTest {
             try (Connection connection = database.getConnection()) {
                 assertThatThrownBy(
                                 () -> Outbox.add(connection, OutboxMessage.json("", "queue", "{}")))
-                        .hasMessageContaining("belongs to a transaction");
+                        .hasMessageContaining("requires a transaction");
                 connection.setAutoCommit(false);
                 Outbox.add(connection, new OutboxMessage("", "queue", "", headers, body));
                 connection.commit();

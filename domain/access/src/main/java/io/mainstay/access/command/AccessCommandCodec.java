@@ -115,7 +115,7 @@ public final class AccessCommandCodec {
 
     /// A failed check if the bytes are not a command of that version.
     public static AccessCommand decode(int version, ByteBuffer in) {
-        Check.that(version == VERSION, "access command of version %d", version);
+        Check.that(version == VERSION, "Unsupported access command version %d", version);
         int kind = in.get();
         return switch (kind) {
             case 1 -> {
@@ -136,7 +136,7 @@ public final class AccessCommandCodec {
             case 10 -> new PutMessagingUser(AccessFieldCodec.string(in), AccessFieldCodec.strings(in), AccessFieldCodec.string(in));
             case 11 -> new ClosePorts(AccessFieldCodec.ports(in));
             case 12 -> new OpenPorts(AccessFieldCodec.ports(in));
-            default -> throw new Check.InvariantViolation("access command of kind " + kind);
+            default -> throw new Check.InvariantViolation("Unknown access command kind " + kind);
         };
     }
 }

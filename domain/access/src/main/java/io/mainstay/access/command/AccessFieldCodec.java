@@ -20,7 +20,7 @@ public final class AccessFieldCodec {
 
     public static void string(ByteArrayOutputStream out, String value) {
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
-        Check.that(bytes.length <= 0xffff, "a text of %d bytes", bytes.length);
+        Check.that(bytes.length <= 0xffff, "String of %d bytes exceeds the limit of 65535", bytes.length);
         out.write(bytes.length >>> 8);
         out.write(bytes.length);
         out.writeBytes(bytes);
@@ -33,14 +33,14 @@ public final class AccessFieldCodec {
     public static String string(ByteBuffer in) {
         int length = in.getShort() & 0xffff;
         Check.that(
-                length <= in.remaining(), "text of %d bytes where %d are", length, in.remaining());
+                length <= in.remaining(), "Truncated string: length is %d bytes, remaining %d", length, in.remaining());
         byte[] bytes = new byte[length];
         in.get(bytes);
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
     public static void strings(ByteArrayOutputStream out, List<String> values) {
-        Check.that(values.size() <= 0xff, "a list of %d texts", values.size());
+        Check.that(values.size() <= 0xff, "List of %d strings exceeds the limit of 255", values.size());
         out.write(values.size());
         values.forEach(value -> string(out, value));
     }
@@ -67,12 +67,12 @@ public final class AccessFieldCodec {
                 bits -= port.bit();
             }
         }
-        Check.that(bits == 0, "unknown ports: %d", bits);
+        Check.that(bits == 0, "Unknown port bits: %d", bits);
         return ports;
     }
 
     public static Role role(ByteBuffer in) {
         int number = in.get() & 0xff;
-        return Check.present(Role.ofNumber(number), "role number %d", number);
+        return Check.present(Role.ofNumber(number), "Unknown role number %d", number);
     }
 }

@@ -150,7 +150,7 @@ public final class AccessService implements AccessControl {
                                 PasswordHasher.hash(password), StoredScramSecrets.parse(user.passwordHash()))),
                 outcome -> {
                     if (!(outcome instanceof AccessOutcome.Done)) {
-                        LOG.debug("The hash of {} stays as it is: {}", user.name(), outcome);
+                        LOG.debug("Password hash of user {} was not upgraded: {}", user.name(), outcome);
                     }
                 });
     }
@@ -228,7 +228,7 @@ public final class AccessService implements AccessControl {
             done.accept(
                     new Rejected(
                             Reason.INVALID,
-                            "a password has %d to %d characters, not %d"
+                            "password must have %d to %d characters, not %d"
                                     .formatted(
                                             AccessLimits.MIN_PASSWORD_LENGTH,
                                             AccessLimits.MAX_PASSWORD_LENGTH,
@@ -306,7 +306,7 @@ public final class AccessService implements AccessControl {
             done.accept(
                     new Rejected(
                             Reason.INVALID,
-                            "a user is bound to at most %d namespaces, not %d"
+                            "a user can be restricted to at most %d namespaces, not %d"
                                     .formatted(
                                             AccessLimits.MAX_NAMESPACES_PER_USER,
                                             namespaces.size())));
@@ -314,7 +314,7 @@ public final class AccessService implements AccessControl {
         }
         boolean valid = namespaces.stream().allMatch(NamespaceName::isValid);
         if (!valid) {
-            done.accept(new Rejected(Reason.INVALID, "a namespace has " + NamespaceName.RULE));
+            done.accept(new Rejected(Reason.INVALID, "namespace must have " + NamespaceName.RULE));
         }
         return valid;
     }
@@ -331,7 +331,7 @@ public final class AccessService implements AccessControl {
             done.accept(
                     new Rejected(
                             Reason.INVALID,
-                            "a user has at most %d tags of %s"
+                            "a user can have at most %d tags, each of %s"
                                     .formatted(
                                             AccessLimits.MAX_TAGS_PER_USER,
                                             AccessLimits.RABBIT_NAME_RULE)));
@@ -352,7 +352,7 @@ public final class AccessService implements AccessControl {
                     done.accept(
                             new Rejected(
                                     Reason.INVALID,
-                                    "a password has 1 to %d characters, not %d"
+                                    "password must have 1 to %d characters, not %d"
                                             .formatted(
                                                     AccessLimits.MAX_PASSWORD_LENGTH,
                                                     text.length())));
@@ -369,8 +369,8 @@ public final class AccessService implements AccessControl {
                         .map(HashAlgorithm::externalName)
                         .collect(Collectors.joining(", "));
         return algorithm == null
-                ? "the hashing algorithm is '" + algorithmName + "', allowed: " + known
-                : "the password hash is none of " + algorithmName;
+                ? "unknown hashing algorithm '" + algorithmName + "', allowed: " + known
+                : "password hash does not have the format of " + algorithmName;
     }
 
     private void putTagged(
@@ -380,7 +380,7 @@ public final class AccessService implements AccessControl {
 
     private void submitHashing(Consumer<AccessOutcome> done, Runnable hashAndPropose) {
         if (!hashExecutor.submit(hashAndPropose)) {
-            done.accept(new Rejected(Reason.UNAVAILABLE, "too many passwords wait to be hashed"));
+            done.accept(new Rejected(Reason.UNAVAILABLE, "too many passwords are waiting to be hashed; try again later"));
         }
     }
 
@@ -424,7 +424,7 @@ public final class AccessService implements AccessControl {
     private static boolean validateName(String name, Consumer<AccessOutcome> done) {
         boolean valid = AccessLimits.isValidName(name);
         if (!valid) {
-            done.accept(new Rejected(Reason.INVALID, "a name has " + AccessLimits.NAME_RULE));
+            done.accept(new Rejected(Reason.INVALID, "name must have " + AccessLimits.NAME_RULE));
         }
         return valid;
     }
@@ -432,7 +432,7 @@ public final class AccessService implements AccessControl {
     private static boolean validateRabbitName(String name, Consumer<AccessOutcome> done) {
         boolean valid = AccessLimits.isValidRabbitName(name);
         if (!valid) {
-            done.accept(new Rejected(Reason.INVALID, "a name has " + AccessLimits.RABBIT_NAME_RULE));
+            done.accept(new Rejected(Reason.INVALID, "name must have " + AccessLimits.RABBIT_NAME_RULE));
         }
         return valid;
     }

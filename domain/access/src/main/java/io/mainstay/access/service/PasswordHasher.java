@@ -86,7 +86,7 @@ final class PasswordHasher {
             byte[] actual = digest.digest(password.getBytes(StandardCharsets.UTF_8));
             return MessageDigest.isEqual(expected, actual);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has " + algorithm.digest(), e);
+            throw new IllegalStateException("The JDK lacks the required algorithm " + algorithm.digest(), e);
         }
     }
 }

@@ -74,7 +74,7 @@ final class StoredScramSecrets {
                     MessageDigest.getInstance(hash).digest(clientKey),
                     hmac(mac, salted, "Server Key"));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + mac, e);
+            throw new IllegalStateException("The JDK lacks the required algorithm " + mac, e);
         }
     }
 

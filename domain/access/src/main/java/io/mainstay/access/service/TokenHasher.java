@@ -18,7 +18,7 @@ final class TokenHasher {
                             .digest(token.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(digest);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("The JDK lacks the required algorithm SHA-256", e);
         }
     }
 }

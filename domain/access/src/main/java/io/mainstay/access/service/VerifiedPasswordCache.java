@@ -46,7 +46,7 @@ final class VerifiedPasswordCache {
             mac.update((byte) 0xff);
             return HexFormat.of().formatHex(mac.doFinal(password.getBytes(StandardCharsets.UTF_8)));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+            throw new IllegalStateException("The JDK lacks the required algorithm " + ALGORITHM, e);
         }
     }
 }

@@ -97,7 +97,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                             users.isEmpty()
                                     ? new Rejected(
                                             Reason.INVALID,
-                                            "there are no users who could come in then; make one first")
+                                            "cannot require credentials while there are no users; create a user first")
                                     : putPorts(offset, ports.close(close.ports()));
                     case OpenPorts open -> putPorts(offset, ports.open(open.ports()));
                     case UpgradeHash upgrade -> upgradeHash(offset, upgrade);
@@ -122,7 +122,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     private static Rejected rejectRestrictedAdmin(String name) {
         return new Rejected(
                 Reason.INVALID,
-                name + " is to be an ADMIN, who is in every namespace; others can be bound");
+                name + " cannot be restricted to namespaces: an ADMIN always has access to every namespace");
     }
 
     private AccessOutcome putNamespaces(long offset, long timeMs, PutNamespaces put) {
@@ -167,11 +167,11 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         }
         if (old == null && users.size() >= AccessLimits.MAX_USERS) {
             return new Rejected(
-                    Reason.LIMIT, "there are " + users.size() + " users, the most there may be");
+                    Reason.LIMIT, "the limit of " + users.size() + " users is reached");
         }
         if (put.role() != Role.ADMIN && !hasOtherAdmin(put.name())) {
             return new Rejected(
-                    Reason.LAST_ADMIN, "one user at least must be an admin; make that one first");
+                    Reason.LAST_ADMIN, "at least one user must be an admin; create an admin first");
         }
         String hash = put.passwordHash();
         users.put(
@@ -262,7 +262,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         }
         if (users.size() > 1 && !hasOtherAdmin(remove.name())) {
             return new Rejected(
-                    Reason.LAST_ADMIN, remove.name() + " is the last admin of those who remain");
+                    Reason.LAST_ADMIN, remove.name() + " is the last admin and cannot be removed while other users exist");
         }
         users.remove(remove.name());
         if (users.isEmpty()) {
@@ -281,7 +281,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         if (tokens.size() > AccessLimits.MAX_TOKENS_PER_USER) {
             return new Rejected(
                     Reason.LIMIT,
-                    put.user() + " has " + user.tokens().size() + " tokens, the most there may be");
+                    put.user() + " has reached the limit of " + user.tokens().size() + " tokens");
         }
         users.put(put.user(), user.withTokens(tokens));
         return recordChange(offset);

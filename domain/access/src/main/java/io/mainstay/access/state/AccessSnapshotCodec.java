@@ -58,7 +58,7 @@ final class AccessSnapshotCodec {
 
     /// Fills `users`, which is empty.
     static Metadata decode(int version, ByteBuffer in, SortedMap<String, UserRecord> users) {
-        Check.that(version >= 1 && version <= VERSION, "users of version %d", version);
+        Check.that(version >= 1 && version <= VERSION, "Unsupported access snapshot version %d", version);
         long revision = in.getLong();
         while (in.get() != 0) {
             Role role = AccessFieldCodec.role(in);

@@ -423,6 +423,6 @@ class AccessMachineTest {
                         () ->
                                 AccessCommandCodec.decode(
                                         1, ByteBuffer.wrap(new byte[] {2, 127, 127, 1})))
-                .hasMessageContaining("32639 bytes where 1 are");
+                .hasMessageContaining("32639 bytes, remaining 1");
     }
 }

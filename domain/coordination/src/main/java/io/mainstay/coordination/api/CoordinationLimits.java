@@ -17,7 +17,7 @@ public record CoordinationLimits(
     public CoordinationLimits {
         if (minSessionMs < 1 || maxSessionMs < minSessionMs) {
             throw new IllegalArgumentException(
-                    "sessions of %d to %d ms".formatted(minSessionMs, maxSessionMs));
+                    "Invalid session timeout range: %d to %d ms".formatted(minSessionMs, maxSessionMs));
         }
     }
 

@@ -222,7 +222,7 @@ public final class CoordinationCommandCodec {
             case IMPORT -> ImportCodec.read(in);
             case REMOVE_FILTER -> new RemoveFilter(in.text());
             default ->
-                    throw new Check.InvariantViolation("a command of coordination of kind " + kind);
+                    throw new Check.InvariantViolation("Unknown coordination command kind " + kind);
         };
     }
 
@@ -262,7 +262,7 @@ public final class CoordinationCommandCodec {
                 yield new SetAcl(path, acl, readVersion(in));
             }
             case CHECK -> new CheckVersion(path, readVersion(in));
-            default -> throw new Check.InvariantViolation("a change of a znode of kind " + kind);
+            default -> throw new Check.InvariantViolation("Unknown znode change kind " + kind);
         };
     }
 

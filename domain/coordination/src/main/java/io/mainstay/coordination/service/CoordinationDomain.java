@@ -74,7 +74,7 @@ public final class CoordinationDomain implements Domain {
                         : List.of(
                                 new SettingViolation(
                                         MIN_SESSION,
-                                        "%s is above %s".formatted(MIN_SESSION, MAX_SESSION)));
+                                        "%s must not be greater than %s".formatted(MIN_SESSION, MAX_SESSION)));
             }
 
             @Override
@@ -93,14 +93,14 @@ public final class CoordinationDomain implements Domain {
                         "ms",
                         100,
                         3_600_000,
-                        "Shortest silence that ends a session of coordination; a client that asks for less gets this."),
+                        "Min timeout of a coordination session; a client that requests less gets this value."),
                 Setting.number(
                         MAX_SESSION,
                         Integer.toString(usual.maxSessionMs()),
                         "ms",
                         100,
                         3_600_000,
-                        "Longest silence that a session of coordination may last."),
+                        "Max timeout of a coordination session."),
                 Setting.number(
                         MAX_REQUEST,
                         Integer.toString(usual.requestBytes()),
@@ -114,14 +114,14 @@ public final class CoordinationDomain implements Domain {
                         "bytes",
                         0,
                         1L << 40,
-                        "Max size of all znodes: their data and 100 bytes each. Above it, writes that add to it are rejected. 0 is a third of the heap; a start needs twice the size."),
+                        "Max size of all znodes, counted as their data plus 100 bytes each. Above it, writes that grow a tree are rejected. 0 means a third of the heap; startup needs twice this size."),
                 Setting.number(
                         CONTAINER_SWEEP,
                         Integer.toString(usual.containerSweepMs()),
                         "ms",
                         100,
                         86_400_000,
-                        "How often containers, a kind of znode, are deleted whose last child has gone."));
+                        "Interval at which container znodes are deleted after their last child is gone."));
     }
 
     @Override
@@ -170,7 +170,7 @@ public final class CoordinationDomain implements Domain {
                                 "mainstay-coordination",
                                 CoordinationService.TICK,
                                 () -> trees.values().forEach(TreeRuntime::tick));
-        Coordination usual = Check.present(tree(CoordinationTrees.DEFAULT_TREE), "no tree");
+        Coordination usual = Check.present(tree(CoordinationTrees.DEFAULT_TREE), "The default tree does not exist");
         context.services().register(CoordinationTrees.class, this::tree);
         context.services().register(Coordination.class, usual);
         context.services().register(EnsembleMembers.class, this::nodes);
@@ -200,7 +200,7 @@ public final class CoordinationDomain implements Domain {
             try {
                 CoordinationService service = Check.present(tree.service, "not started");
                 if (!service.fenceLostHistory().get(RESTORE_TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
-                    throw new IOException(failed + ": its raft group takes no changes");
+                    throw new IOException(failed + ": its raft group does not accept writes");
                 }
             } catch (ExecutionException | TimeoutException e) {
                 throw new IOException(failed + ": " + e, e);
@@ -251,7 +251,7 @@ public final class CoordinationDomain implements Domain {
     @Override
     public void registerMetrics(MetricRegistry meters) {
         meters.gauge(
-                Metric.of("mainstay.coordination.znodes", "znodes of all trees"),
+                Metric.of("mainstay.coordination.znodes", "Znodes in all trees"),
                 () -> sum(tree -> tree.watches.tree().count()));
         meters.gauge(
                 Metric.of("mainstay.coordination.tree.size", "Estimated heap of all znodes")
@@ -262,10 +262,10 @@ public final class CoordinationDomain implements Domain {
                         .withUnit("bytes"),
                 this::maxTreeBytes);
         meters.gauge(
-                Metric.of("mainstay.coordination.sessions", "clients with a session"),
+                Metric.of("mainstay.coordination.sessions", "Open coordination sessions"),
                 () -> sum(tree -> tree.machine.sessions().size()));
         meters.gauge(
-                Metric.of("mainstay.coordination.watches", "watches, one for each path and client"),
+                Metric.of("mainstay.coordination.watches", "Watches, counted once per path and client"),
                 () -> sum(tree -> tree.watches.count()));
     }
 

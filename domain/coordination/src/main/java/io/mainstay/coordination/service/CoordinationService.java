@@ -256,7 +256,7 @@ public final class CoordinationService implements Coordination {
         if (machine.sessions().size() >= limits.sessions()) {
             done.accept(
                     new SessionOutcome.Unavailable(
-                            "there are %d sessions, the most there may be"
+                            "the limit of %d sessions is reached"
                                     .formatted(limits.sessions())));
             return;
         }
@@ -357,7 +357,7 @@ public final class CoordinationService implements Coordination {
         long now = platform.clock().nanoTime();
         if (now - warnedAtNanos >= WARNING_INTERVAL_NANOS) {
             warnedAtNanos = now;
-            LOG.warn("Write of znodes rejected: {}", reason);
+            LOG.warn("Znode write rejected: {}", reason);
         }
         List<ZnodeChange> invalid = List.of(new ZnodeChange.CheckVersion("", -1));
         write(

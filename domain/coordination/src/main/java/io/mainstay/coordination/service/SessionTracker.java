@@ -150,7 +150,7 @@ final class SessionTracker {
         }
         for (SessionView session : markExpired(now)) {
             LOG.info(
-                    "session 0x{} ends: nothing was heard of it for {} ms",
+                    "Session 0x{} expired: no heartbeat for {} ms",
                     Long.toHexString(session.id()),
                     session.timeoutMs());
             closer.close(session, () -> expiring.remove(session.id()));

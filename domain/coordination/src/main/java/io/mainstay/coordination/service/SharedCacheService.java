@@ -105,7 +105,7 @@ final class SharedCacheService implements SharedCaches {
                 lookup.done.accept(new LookupResult.Busy());
             }
         } else if (coordination.tree().dataBytes() > MAX_TREE_BYTES) {
-            lookup.done.accept(new LookupResult.Unavailable("the caches take all the memory that they may"));
+            lookup.done.accept(new LookupResult.Unavailable("the caches have reached their memory limit (an eighth of the heap)"));
         } else {
             claimLoad(lookup, node);
         }
@@ -129,14 +129,14 @@ final class SharedCacheService implements SharedCaches {
                                 lookup.done.accept(new LookupResult.Miss(znode.mzxid()));
                         case ZnodeChangeResult.Failed(CoordinationError error) -> onClaimFailed(lookup, error);
                         case ZnodeChangeResult.Deleted _, ZnodeChangeResult.Checked _ ->
-                                throw new IllegalStateException("another change was answered");
+                                throw new IllegalStateException("Unexpected result for a cache write");
                     }
                 });
     }
 
     private void onClaimFailed(Lookup lookup, CoordinationError error) {
         if (lookup.retriesLeft == 0 || !isRetriable(error)) {
-            lookup.done.accept(new LookupResult.Unavailable("the cache cannot be changed now: " + error));
+            lookup.done.accept(new LookupResult.Unavailable("cannot write to the cache now: " + error));
         } else if (error == CoordinationError.NO_NODE) {
             createParents(lookup.request.cache(), () -> attemptLookup(lookup.retry()));
         } else {

@@ -113,7 +113,7 @@ final class TreeSnapshot {
             BiConsumer<String, Znode> onZnode) {
         Check.that(
                 version >= 1 && version <= VERSION,
-                "a snapshot of coordination in version %d",
+                "Unsupported coordination snapshot version %d",
                 version);
         FieldReader in = new FieldReader(section);
         long zxid = in.number();

@@ -44,7 +44,7 @@ public final class TreeBuilder {
     public String add(int depth, Znode node) {
         Check.that(
                 depth == 0 ? count == 0 : depth > 0 && depth <= stack.size(),
-                "a znode at depth %d is out of place",
+                "Znode at depth %d is out of place",
                 depth);
         String path = depth == 0 ? ZnodePath.ROOT : descend(depth, node.name());
         stack.add(new OpenZnode(lastPath.length(), node));
@@ -60,7 +60,7 @@ public final class TreeBuilder {
         lastPath.setLength(parent.pathLength);
         Check.that(
                 name.compareTo(parent.lastName) > 0,
-                "the children of '%s' are not in order",
+                "Children of '%s' are not in order",
                 lastPath);
         parent.lastName = name;
         return lastPath.append('/').append(name).toString();
@@ -77,7 +77,7 @@ public final class TreeBuilder {
     ///
     /// @param zxid number of its last change
     public ZnodeTree build(long zxid) {
-        Check.that(count > 0, "a tree without a root");
+        Check.that(count > 0, "The tree has no root");
         completeFrom(1);
         return new ZnodeTree(stack.getFirst().complete(), zxid, count, dataBytes, digest);
     }

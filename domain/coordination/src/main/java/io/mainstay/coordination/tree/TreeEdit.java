@@ -42,7 +42,7 @@ public final class TreeEdit {
     }
 
     private Znode requireZnode(String path) {
-        return Check.present(find(path), "no znode at %s", path);
+        return Check.present(find(path), "No znode at %s", path);
     }
 
     /// @param owner see [Znode#owner]
@@ -78,7 +78,7 @@ public final class TreeEdit {
 
     public void delete(String path) {
         Znode node = requireZnode(path);
-        Check.that(node.children().isEmpty(), "%s has children", path);
+        Check.that(node.children().isEmpty(), "Znode %s has children", path);
         String parentPath = ZnodePath.parent(path);
         Znode parent = requireZnode(parentPath);
         replace(parentPath, parent, parent.withChildDeleted(node.name(), zxid));
@@ -124,7 +124,7 @@ public final class TreeEdit {
         int start = 1;
         for (int end = path.indexOf('/', start); end >= 0; end = path.indexOf('/', start)) {
             Znode child = ancestors.getLast().children().find(path, start, end);
-            ancestors.add(Check.present(child, "no way to %s", path));
+            ancestors.add(Check.present(child, "An ancestor of %s is missing", path));
             start = end + 1;
         }
         Znode changed = node;

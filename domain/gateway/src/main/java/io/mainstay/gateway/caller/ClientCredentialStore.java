@@ -47,7 +47,7 @@ public final class ClientCredentialStore {
             String field = normalize(key.substring(dot + 1));
             if (dot < PREFIX.length() || !FIELDS.contains(field)) {
                 throw new BadClauseException(
-                        "'%s' is not known, but: clients.NAME. with api-key, password, secret, certificate, roles, scopes"
+                        "unknown setting '%s', allowed: clients.NAME. followed by api-key, password, secret, certificate, roles or scopes"
                                 .formatted(key));
             }
             String name = key.substring(PREFIX.length(), dot).replaceAll("^\\[|]$", "");
@@ -60,12 +60,12 @@ public final class ClientCredentialStore {
             clients.clientsByName.put(entry.getKey(), client);
             if (!client.apiKeyDigest().isEmpty() && clients.clientsByKeyDigest.put(client.apiKeyDigest(), client) != null) {
                 throw new BadClauseException(
-                        "the client '" + entry.getKey() + "' has the api-key of another one");
+                        "client '" + entry.getKey() + "' has the same api-key as another client");
             }
             if (!client.certificate().isEmpty()
                     && clients.clientsByCertificate.put(client.certificate(), client) != null) {
                 throw new BadClauseException(
-                        "the client '" + entry.getKey() + "' has the certificate of another one");
+                        "client '" + entry.getKey() + "' has the same certificate as another client");
             }
         }
         return clients;

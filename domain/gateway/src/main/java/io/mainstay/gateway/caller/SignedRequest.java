@@ -70,13 +70,13 @@ public final class SignedRequest {
     public String validate(String secret, boolean hasBody) {
         String algorithm = ALGORITHMS.get(parts.getOrDefault("algorithm", ""));
         if (algorithm == null) {
-            return "the signature's algorithm is not one of hmac-sha256, hmac-sha512";
+            return "Unsupported signature algorithm: use hmac-sha256 or hmac-sha512";
         }
         if (!signedHeaders.contains("(request-target)") || !signedHeaders.contains("date")) {
-            return "the signature must cover (request-target) and date";
+            return "The signature must cover (request-target) and date";
         }
         if (hasBody && !signedHeaders.contains("digest")) {
-            return "the signature must cover digest, since there is a body";
+            return "The signature must cover digest, because the request has a body";
         }
         String date = request.fields().first("date");
         try {
@@ -84,12 +84,12 @@ public final class SignedRequest {
                     Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(String.valueOf(date)))
                             .toEpochMilli();
             if (Math.abs(at - request.nowMs()) > MAX_CLOCK_SKEW_MS) {
-                return "the header Date is more than five minutes away";
+                return "The Date header differs from the gateway's clock by more than five minutes";
             }
         } catch (DateTimeParseException unreadable) {
-            return "the header Date is missing or not as 'Tue, 03 Jun 2025 10:00:00 GMT'";
+            return "The Date header is missing or not in the format 'Tue, 03 Jun 2025 10:00:00 GMT'";
         }
-        return hasValidSignature(algorithm, secret) ? "" : "the signature is wrong";
+        return hasValidSignature(algorithm, secret) ? "" : "The request signature is invalid";
     }
 
     private boolean hasValidSignature(String algorithm, String secret) {
@@ -118,7 +118,7 @@ public final class SignedRequest {
         } catch (IllegalArgumentException notBase64) {
             return false;
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("every Java has " + algorithm, impossible);
+            throw new IllegalStateException("The JDK does not provide the required algorithm " + algorithm, impossible);
         }
     }
 

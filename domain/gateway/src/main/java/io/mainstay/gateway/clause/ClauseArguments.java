@@ -50,7 +50,7 @@ public final class ClauseArguments {
     private static String tooManyArgumentsMessage(Clause clause, String... positionalNames) {
         return positionalNames.length == 0
                 ? clause.name() + " takes no arguments, but has " + clause.text()
-                : "%s takes %s; '%s' has one more. A comma ends an argument: write one that has a comma in the long form, name and args"
+                : "%s takes the arguments %s, but '%s' has more. Commas separate arguments: for a value that contains a comma, use the long form with name and args"
                         .formatted(clause.name(), String.join(", ", positionalNames), clause.text());
     }
 
@@ -87,7 +87,7 @@ public final class ClauseArguments {
     public String required(String name) throws BadClauseException {
         String value = text(name);
         if (value == null) {
-            throw new BadClauseException(clause + " needs " + name);
+            throw new BadClauseException(clause + " requires the argument " + name);
         }
         return value;
     }
@@ -96,7 +96,7 @@ public final class ClauseArguments {
     public String requiredHeaderName(String name) throws BadClauseException {
         String value = required(name);
         if (!io.mainstay.gateway.http.HeaderFields.isValidName(value)) {
-            throw invalid(name, value, "the name of a header: letters, digits and -");
+            throw invalid(name, value, "a header name (letters, digits and -)");
         }
         return value;
     }
@@ -185,7 +185,7 @@ public final class ClauseArguments {
             return Pattern.compile(value);
         } catch (PatternSyntaxException e) {
             throw new BadClauseException(
-                    "%s is '%s', which is no regular expression: %s"
+                    "%s is '%s', which is not a valid regular expression: %s"
                             .formatted(label, value, e.getDescription()));
         }
     }
@@ -201,7 +201,7 @@ public final class ClauseArguments {
             String baseName = name.replaceAll("\\[.*", "");
             if (readNames.stream().map(ClauseArguments::normalize).noneMatch(baseName::equals)) {
                 throw new BadClauseException(
-                        "%s has no argument '%s', but: %s"
+                        "%s has no argument '%s', allowed: %s"
                                 .formatted(
                                         clause,
                                         name,

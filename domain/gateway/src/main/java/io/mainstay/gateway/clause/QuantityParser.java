@@ -37,7 +37,7 @@ public final class QuantityParser {
             // Refused below.
         }
         throw new BadClauseException(
-                label + " is '" + text + "', allowed: a duration as 250ms, 5s, 1m or PT5S");
+                label + " is '" + text + "', allowed: a duration such as 250ms, 5s, 1m or PT5S");
     }
 
     /// As [#durationMs] for bytes; `KB` are 1,024, as Spring has it.
@@ -61,6 +61,6 @@ public final class QuantityParser {
             // Refused below.
         }
         throw new BadClauseException(
-                label + " is '" + text + "', allowed: a size as 5000, 64KB or 5MB");
+                label + " is '" + text + "', allowed: a size such as 5000, 64KB or 5MB");
     }
 }

@@ -82,7 +82,7 @@ public final class GatewayCommandCodec {
         } else if (kind == 4) {
             return new Restore(audit, in.number());
         }
-        throw new Check.InvariantViolation("gateway command of kind " + kind);
+        throw new Check.InvariantViolation("Unknown gateway command kind " + kind);
     }
 
     private static byte[] compress(ByteBuffer plan) {
@@ -110,17 +110,17 @@ public final class GatewayCommandCodec {
                 if (length == plan.length) {
                     Check.that(
                             length < GatewayLimits.MAX_PLAN_BYTES,
-                            "a plan of more than %d bytes",
+                            "Decompressed route plan is larger than %d bytes",
                             length);
                     plan = Arrays.copyOf(plan, plan.length * 2);
                 }
                 int inflated = inflater.inflate(plan, length, plan.length - length);
-                Check.that(inflated > 0 || inflater.finished(), "a packed plan ends early");
+                Check.that(inflated > 0 || inflater.finished(), "Compressed route plan is truncated");
                 length += inflated;
             }
             return Arrays.copyOf(plan, length);
         } catch (DataFormatException corrupt) {
-            throw new Check.InvariantViolation("a packed plan cannot be read: " + corrupt);
+            throw new Check.InvariantViolation("Compressed route plan is corrupt: " + corrupt);
         }
     }
 }

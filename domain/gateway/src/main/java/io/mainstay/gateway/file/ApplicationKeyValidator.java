@@ -55,7 +55,7 @@ final class ApplicationKeyValidator {
             PropertyNode filters = root.child(parent + "default-filters");
             if (!filters.values().isEmpty()) {
                 diagnostics.unsupported(
-                        filters, "default-filters belongs beside routes; check its indentation");
+                        filters, "default-filters must be at the same level as routes; check its indentation");
             }
         }
     }
@@ -119,7 +119,7 @@ final class ApplicationKeyValidator {
                                     && !leaf.value().matches("(?i)default|health-?check|false")) {
                                 diagnostics.unsupported(
                                         leaf,
-                                        "a route's metadata chooses instances: balance, zone-first, instances");
+                                        "select instances with the route metadata balance, zone-first and instances");
                             }
                         });
     }
@@ -129,11 +129,11 @@ final class ApplicationKeyValidator {
             // The address of a config server is often a placeholder, which needs no value here.
             if (element.unresolved().startsWith("optional:")
                     && !REQUIRED.matcher(element.unresolved()).find()) {
-                diagnostics.note(element.line(), element.key() + " is not followed: only this file is read");
+                diagnostics.note(element.line(), element.key() + " is ignored: only this file is read");
             } else {
                 diagnostics.unsupported(
                         element,
-                        "only this file is read. Append the gateway's keys from there, or confirm that there are none with --set spring.config.import=");
+                        "only this file is read. Append the gateway keys of the imported files to it, or confirm that there are none with --set spring.config.import=");
             }
         }
     }

@@ -64,7 +64,7 @@ final class FilterValidator {
         if (filter.name().equals("SaveSession") && diagnostics.line(filter) > 0) {
             diagnostics.note(
                     diagnostics.line(filter),
-                    "SaveSession has no effect here: the gateway keeps no sessions, and passes cookies on");
+                    "SaveSession has no effect here: the gateway keeps no sessions and forwards cookies");
         }
     }
 
@@ -89,7 +89,7 @@ final class FilterValidator {
             if (meaning != null) {
                 diagnostics.note(
                         line,
-                        "by its name, %s counts by %s; if it does not, define it below spring.cloud.gateway.key-resolvers"
+                        "judging by its name, %s limits by %s; if that is wrong, define it under spring.cloud.gateway.key-resolvers"
                                 .formatted(resolver, meaning));
             }
         } catch (BadClauseException unknown) {

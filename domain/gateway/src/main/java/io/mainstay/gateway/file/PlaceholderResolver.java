@@ -66,7 +66,7 @@ final class PlaceholderResolver {
             String value = variables.get(tokens.group(1));
             if (value == null) {
                 throw new BadClauseException(
-                        "%s is filled in by Maven: give a value with --set %s=..."
+                        "%s is a Maven resource filtering token: provide a value with --set %s=..."
                                 .formatted(tokens.group(), tokens.group(1)));
             }
             charge(value);
@@ -150,7 +150,7 @@ final class PlaceholderResolver {
         }
         if (value == null) {
             throw new BadClauseException(
-                    "${%s} has no value: give one with --set %s=..., or write ${%s:otherwise}"
+                    "${%s} has no value: provide one with --set %s=..., or write ${%s:default}"
                             .formatted(name, name, name));
         }
         return resolve(value, depth + 1, preserved);

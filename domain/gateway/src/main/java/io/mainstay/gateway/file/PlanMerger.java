@@ -55,12 +55,12 @@ final class PlanMerger {
             if (FilterFactory.isGuard(old)) {
                 diagnostics.problem(
                         line,
-                        "these default filters would replace the present ones, and remove %s from every route: repeat it here, or import a whole file without --add"
+                        "these default filters would replace the current ones and remove %s from every route: repeat it here, or import a complete file without --add"
                                 .formatted(old.name()));
             } else {
                 diagnostics.note(
                         line,
-                        "these default filters replace the present ones: %s is removed"
+                        "these default filters replace the current ones: %s is removed"
                                 .formatted(old.name()));
             }
         }

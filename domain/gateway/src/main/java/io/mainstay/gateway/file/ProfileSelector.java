@@ -93,7 +93,7 @@ final class ProfileSelector {
         if (!requiredPlatform.isEmpty() && !requiredPlatform.equalsIgnoreCase(platform.isEmpty() ? "none" : platform)) {
             diagnostics.note(
                     platform(root).line(),
-                    "the part for the platform '%s' is left out; --set spring.main.cloud-platform=%s selects it"
+                    "the document for platform '%s' is skipped; --set spring.main.cloud-platform=%s selects it"
                             .formatted(requiredPlatform, requiredPlatform));
             return false;
         }
@@ -106,7 +106,7 @@ final class ProfileSelector {
             if (root.child("spring.profiles." + key).exists()) {
                 diagnostics.unsupported(
                         root.child("spring.profiles." + key),
-                        "a document for a profile cannot activate profiles; use spring.profiles.group in the first document");
+                        "a profile-specific document cannot activate profiles; use spring.profiles.group in the first document");
             }
         }
         boolean matches = false;
@@ -117,13 +117,13 @@ final class ProfileSelector {
             } catch (IllegalArgumentException malformed) {
                 diagnostics.problem(
                         condition.line(),
-                        condition.key() + " is no profile expression: " + malformed.getMessage());
+                        condition.key() + " is not a valid profile expression: " + malformed.getMessage());
             }
         }
         if (!matches) {
             diagnostics.note(
                     condition.line(),
-                    "the part for the profile '%s' is left out (active: %s); --profile selects others"
+                    "the document for profile '%s' is skipped (active: %s); use --profile to select other profiles"
                             .formatted(String.join(",", expressions), String.join(",", active)));
         }
         return matches;
@@ -151,7 +151,7 @@ final class ProfileSelector {
         for (int open = rest.lastIndexOf('('); open >= 0; open = rest.lastIndexOf('(')) {
             int close = rest.indexOf(')', open);
             if (close < 0) {
-                throw new IllegalArgumentException("a ( has no )");
+                throw new IllegalArgumentException("unclosed (");
             }
             boolean inner = matchesFlat(rest.substring(open + 1, close), active);
             rest = rest.substring(0, open) + (inner ? TRUE : FALSE) + rest.substring(close + 1);
@@ -162,7 +162,7 @@ final class ProfileSelector {
     private static boolean matchesFlat(String expression, Set<String> active) {
         boolean all = expression.contains("&");
         if (all && expression.contains("|")) {
-            throw new IllegalArgumentException("& and | together need parentheses");
+            throw new IllegalArgumentException("mixing & and | requires parentheses");
         }
         boolean result = all;
         for (String operand : expression.split("[&|]", -1)) {

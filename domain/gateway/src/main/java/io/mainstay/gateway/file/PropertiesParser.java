@@ -126,7 +126,7 @@ final class PropertiesParser {
                     if (i + 5 > text.length()
                             || !text.substring(i + 1, i + 5).matches("[0-9a-fA-F]{4}")) {
                         throw new RouteFileException(
-                                line, "\\u needs four hexadecimal digits after it");
+                                line, "\\u must be followed by four hexadecimal digits");
                     }
                     unescaped.append((char) Integer.parseInt(text.substring(i + 1, i + 5), 16));
                     i += 4;

@@ -191,7 +191,7 @@ final class PropertyNode {
                     && !cursor.entry.value().equals(found.entry.value())) {
                 diagnostics.problem(
                         cursor.entry.line(),
-                        "%s is set already, as %s in line %d: remove one of them"
+                        "%s is already set as %s in line %d: remove one of them"
                                 .formatted(
                                         cursor.entry.key(), found.entry.key(), found.entry.line()));
             }

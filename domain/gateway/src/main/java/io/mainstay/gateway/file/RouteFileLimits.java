@@ -16,7 +16,7 @@ final class RouteFileLimits {
     /// Keys and values, after aliases are expanded.
     static final long MAX_CHARS = Math.min(64 << 20, HEAP_BYTES / 20);
 
-    static final String ADVICE = "; on a small heap, a larger one raises the limit";
+    static final String ADVICE = "; if the heap is small, a larger heap raises this limit";
 
     private RouteFileLimits() {}
 

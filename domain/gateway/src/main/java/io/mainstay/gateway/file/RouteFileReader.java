@@ -124,8 +124,8 @@ public final class RouteFileReader {
         if (!hasContent && diagnostics.problems().isEmpty()) {
             diagnostics.problem(
                     0,
-                    "there are no routes: they are looked for below spring.cloud.gateway.server.webflux.routes, "
-                            + "spring.cloud.gateway.server.webmvc.routes, spring.cloud.gateway.mvc.routes, spring.cloud.gateway.routes and zuul.routes");
+                    "no routes found under spring.cloud.gateway.server.webflux.routes, "
+                            + "spring.cloud.gateway.server.webmvc.routes, spring.cloud.gateway.mvc.routes, spring.cloud.gateway.routes or zuul.routes");
         }
         if (plan.defaultFilters().isEmpty()) {
             ApplicationKeyValidator.rejectMisplacedDefaultFilters(root, diagnostics);
@@ -162,7 +162,7 @@ public final class RouteFileReader {
                     String id = route.id() + "-" + use;
                     diagnostics.note(
                             diagnostics.line(route),
-                            "the id '%s' is used already: this route is called '%s'"
+                            "duplicate route id '%s': this route is renamed to '%s'"
                                     .formatted(route.id(), id));
                     return diagnostics.recordLine(
                             diagnostics.line(route),

@@ -46,7 +46,7 @@ final class ServerListBinder {
                             if (leaf.hasValue() && selectsInstances(name, leaf)) {
                                 diagnostics.unsupported(
                                         leaf,
-                                        "instances come from the registry or from listOfServers, and are used in turn");
+                                        "instances come from the registry or from listOfServers, and are selected round-robin");
                             } else if (!name.matches(
                                     "(connect|read)timeout|maxautoretriesnextserver|listofservers")) {
                                 diagnostics.ignored(leaf);
@@ -119,7 +119,7 @@ final class ServerListBinder {
     void rejectWithLocator() {
         if (!simple.values().isEmpty()) {
             diagnostics.unsupported(
-                    simple, "the locator serves the registry only; write a route for each service");
+                    simple, "the discovery locator only uses the registry; write a route for each service");
         }
     }
 }

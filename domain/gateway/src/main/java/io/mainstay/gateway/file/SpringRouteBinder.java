@@ -56,7 +56,7 @@ final class SpringRouteBinder {
         PropertyNode prefixed = underOnePrefix("routes");
         if (bare && prefixed.exists()) {
             diagnostics.problem(
-                    prefixed.line(), "the file has a bare list of routes, too: keep one list");
+                    prefixed.line(), "the file also has a top-level list of routes: keep only one list");
         }
         PropertyNode list = bare ? root : prefixed;
         List<@Nullable RouteDefinition> routes = new ArrayList<>();
@@ -157,7 +157,7 @@ final class SpringRouteBinder {
             if (!ROUTE_KEYS.contains(PropertyNode.uniform(child.name()))) {
                 diagnostics.problem(
                         child.line(),
-                        "a route has no '%s', but: id, uri, order, predicates, filters, metadata"
+                        "unknown route key '%s', allowed: id, uri, order, predicates, filters, metadata"
                                 .formatted(child.name()));
             }
         }
@@ -170,7 +170,7 @@ final class SpringRouteBinder {
         }
         PropertyNode uri = route.child("uri");
         if (uri.text("").isEmpty()) {
-            diagnostics.problem(route.line(), "the route '" + id + "' needs a uri, where requests go");
+            diagnostics.problem(route.line(), "route '" + id + "' needs a uri to send requests to");
             return null;
         }
         return diagnostics.recordLine(
@@ -269,7 +269,7 @@ final class SpringRouteBinder {
             diagnostics.problem(
                     diagnostics.line(clause),
                     clause.name()
-                            + " has a SpEL expression, which is not evaluated: write its value");
+                            + " has a SpEL expression, which is not evaluated: replace it with its value");
         }
     }
 
@@ -328,14 +328,14 @@ final class SpringRouteBinder {
                     clause.children().isEmpty() ? "Name" : clause.children().getFirst().name();
             diagnostics.problem(
                     clause.line(),
-                    "%s has no name: it is written %s=arguments, or as name and args"
+                    "%s has no name: write %s=arguments, or use name and args"
                             .formatted(clause.key(), first));
             return null;
         }
         for (PropertyNode child : clause.children()) {
             if (!PropertyNode.uniform(child.name()).matches("name|args")) {
                 diagnostics.problem(
-                        child.line(), "'" + child.name() + "' is not known here, but: name, args");
+                        child.line(), "'" + child.name() + "' is not a known key here, allowed: name, args");
             }
         }
         return diagnostics.recordLine(clause.line(), new Clause(name, map(clause.child("args"))));

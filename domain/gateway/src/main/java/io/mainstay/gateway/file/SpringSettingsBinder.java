@@ -107,7 +107,7 @@ final class SpringSettingsBinder {
         if (other != null && !other.value().equals(source.value())) {
             diagnostics.problem(
                     source.line(),
-                    "%s contradicts %s in line %d: remove one of them"
+                    "%s conflicts with %s in line %d: remove one of them"
                             .formatted(source.key(), other.key(), other.line()));
         }
         settings.put(key, value);
@@ -156,7 +156,7 @@ final class SpringSettingsBinder {
             put(name.equals(LOCATOR) ? LOCATOR : key, String.valueOf(leaf.flag(false)), leaf);
         } else if (IMPLEMENTED.matcher(name).matches()) {
             if (key.endsWith("]") && !name.startsWith("filter.secureheaders.")) {
-                diagnostics.problem(leaf.line(), leaf.key() + ": this setting is a single value");
+                diagnostics.problem(leaf.line(), leaf.key() + ": this setting takes a single value");
             }
             put(key, leaf);
         } else if (HARMLESS.matcher(name).matches()) {
@@ -207,7 +207,7 @@ final class SpringSettingsBinder {
         if (!leaf.value().replace(" ", "").equals(standard)) {
             diagnostics.unsupported(
                     leaf,
-                    "the locator serves every registered service at /NAME/**. Turn it off and write a route for each service");
+                    "the discovery locator exposes every registered service at /NAME/**. Turn it off and write a route for each service");
         }
     }
 
@@ -236,7 +236,7 @@ final class SpringSettingsBinder {
                                         != null) {
                                     diagnostics.problem(
                                             leaf.line(),
-                                            leaf.key() + " is set under another prefix, too");
+                                            leaf.key() + " is also set under another prefix");
                                 }
                             });
         }
@@ -266,7 +266,7 @@ final class SpringSettingsBinder {
                                 } else {
                                     diagnostics.unsupported(
                                             leaf,
-                                            "CORS takes allowed-origins, allowed-origin-patterns, allowed-methods, allowed-headers, exposed-headers, allow-credentials, max-age");
+                                            "CORS supports allowed-origins, allowed-origin-patterns, allowed-methods, allowed-headers, exposed-headers, allow-credentials, max-age");
                                 }
                             });
             if (paths.size() > 1) {
@@ -333,7 +333,7 @@ final class SpringSettingsBinder {
         if (!jwt.leaves().isEmpty()) {
             diagnostics.note(
                     jwt.line(),
-                    "every route now needs a token, also one that the application's code left open; the metadata require-token: false leaves a route open");
+                    "every route now requires a token, including routes that the application's code left open; set the route metadata require-token: false to leave a route open");
         }
     }
 
@@ -349,7 +349,7 @@ final class SpringSettingsBinder {
             diagnostics.problem(
                     leaf.line(),
                     leaf.key()
-                            + " is not enforced here; of Spring Security the gateway takes oauth2.resourceserver.jwt (jwk-set-uri, issuer-uri, audiences, jws-algorithms). Take the line out if services check it themselves");
+                            + " is not enforced here; the only Spring Security settings that the gateway supports are oauth2.resourceserver.jwt (jwk-set-uri, issuer-uri, audiences, jws-algorithms). Remove the line if the services enforce it themselves");
         }
     }
 }

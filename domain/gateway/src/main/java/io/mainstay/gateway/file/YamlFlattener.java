@@ -64,9 +64,9 @@ final class YamlFlattener {
             }
         } catch (MarkedYamlEngineException e) {
             int line = e.getProblemMark().map(Mark::getLine).orElse(-1) + 1;
-            throw new RouteFileException(line, "this is not YAML: " + e.getProblem());
+            throw new RouteFileException(line, "invalid YAML: " + e.getProblem());
         } catch (YamlEngineException | IllegalArgumentException e) {
-            throw new RouteFileException(0, "this is not YAML: " + e.getMessage());
+            throw new RouteFileException(0, "invalid YAML: " + e.getMessage());
         }
         return documents;
     }
@@ -123,14 +123,14 @@ final class YamlFlattener {
             if (!(mapping.pairs().get(i) instanceof Scalar key)) {
                 throw new RouteFileException(
                         mapping.pairs().get(i).line(),
-                        "a key must be a word; quote one that has brackets: '[/**]'");
+                        "a key must be a scalar; quote a key that contains brackets: '[/**]'");
             }
             String name = text(key);
             Node value = mapping.pairs().get(i + 1);
             if (name.equals("<<")) {
                 for (Node mergeSource : value instanceof Sequence s ? s.elements() : List.of(value)) {
                     if (!(mergeSource instanceof Mapping merged)) {
-                        throw new RouteFileException(key.line(), "<< takes mappings only");
+                        throw new RouteFileException(key.line(), "the merge key << accepts only mappings");
                     }
                     count(merged, depth, 0);
                     members(merged, depth + 1).forEach(members::putIfAbsent);
@@ -140,7 +140,7 @@ final class YamlFlattener {
             Integer firstLine = seen.put(name, key.line());
             if (firstLine != null) {
                 throw new RouteFileException(
-                        key.line(), "'" + name + "' is there already, in line " + firstLine);
+                        key.line(), "'" + name + "' is already defined in line " + firstLine);
             }
             members.put(name, value);
         }

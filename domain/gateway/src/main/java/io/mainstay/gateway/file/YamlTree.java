@@ -65,7 +65,7 @@ final class YamlTree {
             Node anchored = anchors.get(alias.getAlias().getValue());
             if (anchored == null) {
                 throw new RouteFileException(
-                        line, "this is not YAML: found undefined alias " + alias.getAlias());
+                        line, "invalid YAML: found undefined alias " + alias.getAlias());
             }
             return anchored;
         }

@@ -151,7 +151,7 @@ final class ZuulRouteBinder {
             if (route.hasValue() || !ROUTE_KEYS.matcher(PropertyNode.uniform(child.name())).matches()) {
                 diagnostics.unsupported(
                         child,
-                        "a route of Zuul is a path alone, or has path, service-id, url, strip-prefix, retryable, sensitive-headers");
+                        "a Zuul route is either just a path, or has the keys path, service-id, url, strip-prefix, retryable, sensitive-headers");
             }
         }
         // The short form is PATH or PATH=LOCATION.

@@ -49,6 +49,6 @@ record AuthorizationFilter(Predicate<Caller> isAllowed, String requirement) impl
         if (isAllowed.test(context.caller())) {
             return null;
         }
-        return DirectResponse.error(403, "caller-forbidden", "this route needs " + requirement, context.routeId());
+        return DirectResponse.error(403, "caller-forbidden", "Access denied: this route requires " + requirement, context.routeId());
     }
 }

@@ -33,7 +33,7 @@ final class BodyFilters {
                 return DirectResponse.error(
                         415,
                         "bad-body",
-                        "this route changes request bodies: send the body without Content-Encoding",
+                        "This route edits request bodies: send the body without Content-Encoding",
                         context.routeId());
             }
             CompletableFuture<byte @Nullable []> body = context.body().bytes(MAX_REQUEST_BODY_BYTES);
@@ -46,12 +46,12 @@ final class BodyFilters {
                 return DirectResponse.error(
                         413,
                         "body-too-large",
-                        "this route changes bodies of up to " + MAX_REQUEST_BODY_BYTES + " bytes",
+                        "Request body too large: this route edits bodies of up to " + MAX_REQUEST_BODY_BYTES + " bytes",
                         context.routeId());
             }
             byte[] edited = edit.apply(context, bytes);
             if (edited == null) {
-                return DirectResponse.error(400, "bad-body", "the body is no JSON", context.routeId());
+                return DirectResponse.error(400, "bad-body", "The request body is not valid JSON", context.routeId());
             }
             context.body().replace(edited);
             return null;

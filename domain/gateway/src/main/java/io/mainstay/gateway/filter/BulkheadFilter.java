@@ -51,7 +51,7 @@ public record BulkheadFilter(String name, int maxConcurrent, int maxWaiting, lon
                 : DirectResponse.error(
                                 503,
                                 "bulkhead-full",
-                                "%d requests are under way to this service, and no place was free within %d ms"
+                                "Bulkhead full: %d requests to this service are in flight, and no slot became free within %d ms"
                                         .formatted(maxConcurrent, waitMs),
                                 context.routeId())
                         .withHeader("Retry-After", "1");

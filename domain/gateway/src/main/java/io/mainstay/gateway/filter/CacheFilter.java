@@ -37,7 +37,7 @@ public record CacheFilter(long ttlMs, long staleMs, long maxBytes) implements Ro
         args.rejectUnknown();
         if (ttl <= 0 || bytes <= 0) {
             throw new BadClauseException(
-                    "LocalResponseCache's timeToLive and size must be above 0");
+                    "LocalResponseCache's timeToLive and size must be greater than 0");
         }
         return new CacheFilter(ttl, stale, bytes);
     }

@@ -50,7 +50,7 @@ public record CircuitBreakerFilter(
         for (String status : args.texts("statusCodes")) {
             int code = HttpStatuses.parse(status).orElse(0);
             if (code == 0) {
-                throw args.invalid("statusCodes", status, "numbers or names as BAD_GATEWAY");
+                throw args.invalid("statusCodes", status, "status codes, or names such as BAD_GATEWAY");
             }
             statuses.add(code);
         }
@@ -117,7 +117,7 @@ public record CircuitBreakerFilter(
             // Refused below, as one out of range.
         }
         throw new BadClauseException(
-                "%s of the circuit breaker %s is '%s', allowed: %.0f to %.0f"
+                "%s of circuit breaker %s is '%s', allowed: %.0f to %.0f"
                         .formatted(key, name, text, min, max));
     }
 
@@ -128,7 +128,7 @@ public record CircuitBreakerFilter(
         return text == null
                 ? defaultValue
                 : io.mainstay.gateway.clause.QuantityParser.durationMs(
-                        key + " of the circuit breaker " + name, text);
+                        key + " of circuit breaker " + name, text);
     }
 
     /// Whether both open and close by the same thresholds. Routes that name one circuit breaker

@@ -44,7 +44,7 @@ record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, Str
         ClientCredentialStore clients = settings.clients();
         if (clients.isEmpty()) {
             throw new BadClauseException(
-                    "RequireClient lets nobody in: name clients beside the routes, as clients.ann.api-key");
+                    "RequireClient would reject every request, because no clients are configured: define them next to the routes, for example clients.ann.api-key");
         }
         return new ClientAuthFilter(clients, methods.isEmpty() ? METHODS : List.copyOf(methods), header, query);
     }
@@ -58,22 +58,22 @@ record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, Str
         }
         String key = methods.contains("key") ? apiKey(request) : null;
         if (key != null) {
-            return acceptOrReject(context, clients.byKey(key), "the API key is not known");
+            return acceptOrReject(context, clients.byKey(key), "Unknown API key");
         }
         String authorization = request.fields().first("authorization");
         if (methods.contains("basic")
                 && authorization != null
                 && authorization.regionMatches(true, 0, "Basic ", 0, 6)) {
-            return acceptOrReject(context, byPassword(authorization.substring(6)), "name or password is wrong");
+            return acceptOrReject(context, byPassword(authorization.substring(6)), "Invalid user name or password");
         }
         if (methods.contains("certificate") && request.certificate() != null) {
             return acceptOrReject(
                     context,
                     clients.byCertificate(request.certificate()),
-                    "nobody is known by the names of the certificate");
+                    "No client matches the names in the certificate");
         }
         return reject(
-                context, "client-missing", "this route needs credentials: " + String.join(", ", methods));
+                context, "client-missing", "This route requires credentials: " + String.join(", ", methods));
     }
 
     private @Nullable String apiKey(GatewayRequest request) {
@@ -101,7 +101,7 @@ record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, Str
     private @Nullable DirectResponse authenticateSignature(FilterContext context, SignedRequest signed) {
         ClientCredentials signer = clients.signer(signed.signer());
         if (signer == null) {
-            return reject(context, "client-bad", "nobody of the signature's keyId can sign");
+            return reject(context, "client-bad", "The signature's keyId does not name a client with a signing secret");
         }
         boolean hasBody = context.body().isExpected();
         String error = signed.validate(signer.secret(), hasBody);
@@ -119,11 +119,11 @@ record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, Str
                 return DirectResponse.error(
                         413,
                         "body-too-large",
-                        "a signed body has at most " + MAX_SIGNED_BODY_BYTES + " bytes",
+                        "Request body too large: a signed body may have at most " + MAX_SIGNED_BODY_BYTES + " bytes",
                         context.routeId());
             }
             if (!signed.matchesBodyDigest(bytes)) {
-                return reject(context, "client-bad", "the header Digest is not that of the body");
+                return reject(context, "client-bad", "The Digest header does not match the request body");
             }
         }
         return acceptOrReject(context, signer, "");

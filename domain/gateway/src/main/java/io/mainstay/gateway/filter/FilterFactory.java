@@ -120,14 +120,14 @@ public final class FilterFactory {
             case "TokenRelay" ->
                     throw new BadClauseException(
                             clause.name()
-                                    + " needs a session of Spring Security in the gateway: let the service read the header Authorization, which is passed on");
+                                    + " needs a Spring Security session, which the gateway does not have: let the service read the Authorization header, which is forwarded");
             case "JsonToGrpc" ->
                     throw new BadClauseException(
-                            "JsonToGrpc needs a protocol's descriptor in the gateway: call the service's gRPC port through a route of its own");
+                            "JsonToGrpc is not supported, because it needs a protobuf descriptor in the gateway: add a separate route to the service's gRPC port");
             case "ModifyRequestBody", "ModifyResponseBody" ->
                     throw new BadClauseException(
                             clause.name()
-                                    + " is code: write RewriteRequestBody, SetRequestBodyField, RemoveRequestBodyField, or the same of ResponseBody");
+                                    + " requires Java code and is not supported: use RewriteRequestBody, SetRequestBodyField, RemoveRequestBodyField, or their ResponseBody counterparts");
             case "Bulkhead" -> BulkheadFilter.of(clause, routeId);
             case "Hedge" -> HedgeFilter.of(clause);
             case "Compress" -> CompressFilter.of(clause);
@@ -157,7 +157,7 @@ public final class FilterFactory {
         }
         if (filter == null) {
             throw new BadClauseException(
-                    "there is no filter '%s', but: %s"
+                    "unknown filter '%s', allowed: %s"
                             .formatted(clause.name(), String.join(", ", NAMES)));
         }
         return filter;

@@ -36,7 +36,7 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
         boolean required = args.flag("required", false);
         args.rejectUnknown();
         if (ttl < 1_000) {
-            throw new BadClauseException("IdempotencyKey's ttl must be 1s or more");
+            throw new BadClauseException("IdempotencyKey's ttl must be at least 1s");
         }
         return new IdempotencyFilter(header, ttl, wait, required);
     }
@@ -59,7 +59,7 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
                             context,
                             400,
                             "idempotency-key",
-                            "the header %s must have 1 to %d characters"
+                            "The %s header must have 1 to %d characters"
                                     .formatted(header, MAX_KEY_CHARS));
         }
         CompletableFuture<byte @Nullable []> body = context.body().bytes(MAX_REQUEST_BODY_BYTES);
@@ -73,7 +73,7 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
                     context,
                     413,
                     "body-too-large",
-                    "with " + header + " a body has at most " + MAX_REQUEST_BODY_BYTES + " bytes");
+                    "Request body too large: with the " + header + " header, a body may have at most " + MAX_REQUEST_BODY_BYTES + " bytes");
         }
         return claimKey(context, key, fingerprint(request, bytes));
     }
@@ -123,10 +123,10 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
                                     context,
                                     409,
                                     "still-running",
-                                    "the first request with this key has no answer yet")
+                                    "The first request with this idempotency key is still in progress")
                             : keyReusedError(context);
             case Claim.Unknown(String reason) ->
-                    error(context, 503, "idempotency-unavailable", "keys cannot be looked up: " + reason);
+                    error(context, 503, "idempotency-unavailable", "Cannot look up the idempotency key: " + reason);
         };
     }
 
@@ -147,6 +147,6 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
                 context,
                 422,
                 "idempotency-key-reused",
-                "another request was sent with this " + header);
+                "A different request was already sent with this " + header);
     }
 }

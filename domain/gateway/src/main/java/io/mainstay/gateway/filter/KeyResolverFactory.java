@@ -102,7 +102,7 @@ public final class KeyResolverFactory {
 
     private static BadClauseException unknownBean(String bean, String text) {
         return new BadClauseException(
-                "the gateway cannot know what the bean '%s' does: set spring.cloud.gateway.key-resolvers.%s to one of %s, or write that in the place of '%s'"
+                "unknown key resolver bean '%s': set spring.cloud.gateway.key-resolvers.%s to one of %s, or use that value instead of '%s'"
                         .formatted(bean, bean, ALLOWED, text));
     }
 

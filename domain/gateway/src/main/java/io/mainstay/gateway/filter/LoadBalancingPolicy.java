@@ -99,7 +99,7 @@ public record LoadBalancingPolicy(
             int separator = pair.indexOf('=');
             if (separator < 1) {
                 throw new BadClauseException(
-                        "instances is '" + text + "', allowed: name=value, of labels or metadata");
+                        "instances is '" + text + "', allowed: name=value pairs of labels or metadata");
             }
             labels.put(pair.substring(0, separator).strip(), pair.substring(separator + 1).strip());
         }

@@ -39,7 +39,7 @@ record PaceFilter(long rate, long maxWaiting, @Nullable Function<GatewayRequest,
             return DirectResponse.error(
                             429,
                             "rate-limit",
-                            "%d requests wait already, and %d a second go on"
+                            "Rate limit exceeded: %d requests are already queued, and %d are forwarded per second"
                                     .formatted(maxWaiting, rate),
                             context.routeId())
                     .withHeader("Retry-After", "1");

@@ -25,7 +25,7 @@ record QuotaFilter(long maxRequests, long windowMs, Function<GatewayRequest, @Nu
         String key = args.text("key", "address");
         args.rejectUnknown();
         if (window < 1) {
-            throw args.invalid("window", "0", "a time, as 10s or 1h");
+            throw args.invalid("window", "0", "a duration such as 10s or 1h");
         }
         return new QuotaFilter(maxRequests, window, KeyResolverFactory.of(key, settings));
     }
@@ -45,7 +45,7 @@ record QuotaFilter(long maxRequests, long windowMs, Function<GatewayRequest, @Nu
                 : DirectResponse.error(
                                 429,
                                 "rate-limit",
-                                "more than %d requests by one caller within %d s"
+                                "Quota exceeded: more than %d requests from one caller within %d s"
                                         .formatted(maxRequests, (windowMs + 999) / 1_000),
                                 context.routeId())
                         .withHeader("Retry-After", Long.toString(resetSeconds));

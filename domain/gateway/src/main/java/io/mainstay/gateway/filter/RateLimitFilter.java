@@ -36,7 +36,7 @@ final class RateLimitFilter implements RouteFilter {
         this.byPrincipal = resolver == null || KeyResolverFactory.isPrincipal(resolver, settings);
         if (byPrincipal && TokenFilter.of(settings) == null && !settings.hasPrefix("clients")) {
             throw new BadClauseException(
-                    "RequestRateLimiter counts by user where no key-resolver says otherwise, and neither a token nor a client of the routes says who that is. Give it a key-resolver, "
+                    "RequestRateLimiter limits by authenticated user by default, but neither JWT validation nor clients are configured. Set key-resolver to one of "
                             + KeyResolverFactory.ALLOWED);
         }
         this.key = resolver == null || byPrincipal ? _ -> null : KeyResolverFactory.of(resolver, settings);
@@ -45,7 +45,7 @@ final class RateLimitFilter implements RouteFilter {
             throw args.invalid(
                     "rateLimiter",
                     limiter,
-                    "redis-rate-limiter.replenishRate and the like; a bean of your own is code");
+                    "redis-rate-limiter.replenishRate and related arguments; custom rate limiter beans are not supported");
         }
         String redis = "redis-rate-limiter.";
         long max = 1_000_000_000;
@@ -70,11 +70,11 @@ final class RateLimitFilter implements RouteFilter {
         args.text(redis + "includeHeaders");
         if (rate < 1) {
             throw new BadClauseException(
-                    "RequestRateLimiter needs redis-rate-limiter.replenishRate, requests a second, 1 and up");
+                    "RequestRateLimiter requires redis-rate-limiter.replenishRate: the requests per second, at least 1");
         }
         if (burst < rate) {
             throw new BadClauseException(
-                    "RequestRateLimiter's burstCapacity is %d, allowed: replenishRate (%d) and up"
+                    "RequestRateLimiter's burstCapacity is %d, allowed: at least replenishRate (%d)"
                             .formatted(burst, rate));
         }
         this.status = status(args, "statusCode", "429");
@@ -115,7 +115,7 @@ final class RateLimitFilter implements RouteFilter {
         String text = args.text(name, defaultValue);
         int status = HttpStatuses.parse(text).orElse(0);
         if (status < 200) {
-            throw args.invalid(name, text, "200 to 599, or a name as TOO_MANY_REQUESTS");
+            throw args.invalid(name, text, "200 to 599, or a name such as TOO_MANY_REQUESTS");
         }
         return status;
     }
@@ -128,7 +128,7 @@ final class RateLimitFilter implements RouteFilter {
                     ? DirectResponse.error(
                             emptyKeyStatus,
                             "caller-unknown",
-                            "the request does not say who sends it, and this route limits by that",
+                            "This route is rate-limited per caller, but the request does not identify its caller",
                             context.routeId())
                     : null;
         }
@@ -180,7 +180,7 @@ final class RateLimitFilter implements RouteFilter {
         return DirectResponse.error(
                         status,
                         "rate-limit",
-                        "more than %d requests a second by one caller, after %d at once"
+                        "Rate limit exceeded: more than %d requests per second from one caller (burst capacity %d)"
                                 .formatted(rate, burst),
                         context.routeId())
                 .withHeader("Retry-After", Long.toString(seconds));

@@ -31,7 +31,7 @@ record RegexReplacement(Pattern pattern, String text) {
             }
         }
         if (text.endsWith("\\") && !text.endsWith("\\\\")) {
-            throw new BadClauseException(label + " has a replacement that ends with one \\");
+            throw new BadClauseException(label + " has a replacement that ends with an unescaped \\");
         }
         return new RegexReplacement(pattern, text);
     }

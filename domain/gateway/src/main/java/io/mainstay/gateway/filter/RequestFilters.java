@@ -101,7 +101,7 @@ final class RequestFilters {
                 long max = args.bytes("maxSize", DEFAULT_MAX_BODY_BYTES);
                 args.rejectUnknown();
                 if (max <= 0) {
-                    throw new BadClauseException("RequestSize's maxSize must be above 0");
+                    throw new BadClauseException("RequestSize's maxSize must be greater than 0");
                 }
                 yield new RequestSize(max);
             }

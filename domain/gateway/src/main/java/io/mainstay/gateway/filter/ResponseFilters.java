@@ -130,7 +130,7 @@ final class ResponseFilters {
         String text = args.required("status");
         int status = HttpStatuses.parse(text).orElse(0);
         if (status < 200) {
-            throw args.invalid("status", text, "200 to 599, or a name as NOT_FOUND");
+            throw args.invalid("status", text, "200 to 599, or a name such as NOT_FOUND");
         }
         args.rejectUnknown();
         String original = settings.text("set-status.original-status-header-name", "");

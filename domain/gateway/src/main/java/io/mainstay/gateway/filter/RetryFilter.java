@@ -51,7 +51,7 @@ public record RetryFilter(
         for (String status : args.texts("statuses")) {
             int code = HttpStatuses.parse(status).orElse(0);
             if (code == 0) {
-                throw args.invalid("statuses", status, "numbers or names as BAD_GATEWAY");
+                throw args.invalid("statuses", status, "status codes, or names such as BAD_GATEWAY");
             }
             statuses.add(code);
         }

@@ -16,7 +16,7 @@ public record StaticResponseFilter(int status, String type, byte[] body) impleme
         String text = args.text("status", "200");
         int status = HttpStatuses.parse(text).orElse(0);
         if (status < 200) {
-            throw args.invalid("status", text, "200 to 599, or a name as NOT_FOUND");
+            throw args.invalid("status", text, "200 to 599, or a name such as NOT_FOUND");
         }
         String body = args.text("body", "");
         String defaultType =

@@ -43,7 +43,7 @@ public record TokenFilter(TokenRule rule) implements RouteFilter {
         String keySource = keys.isEmpty() ? issuer : keys;
         if (!keySource.matches("https?://[^/\\s]+.*")) {
             throw new BadClauseException(
-                    "tokens need the address of a JWK set or of their issuer, http://... or https://...");
+                    "JWT validation requires the URL of a JWK set or of the issuer (http://... or https://...)");
         }
         return new TokenFilter(
                 new TokenRule(
@@ -66,7 +66,7 @@ public record TokenFilter(TokenRule rule) implements RouteFilter {
         }
         if (jwtSettings.text("public-key-location") != null) {
             throw new BadClauseException(
-                    SPRING_JWT_PREFIX + "public-key-location is a file of the application: write jwk-set-uri");
+                    SPRING_JWT_PREFIX + "public-key-location refers to a file of the application and is not supported: use jwk-set-uri");
         }
         List<String> algorithms = jwtSettings.texts("jws-algorithms");
         return create(
@@ -81,7 +81,7 @@ public record TokenFilter(TokenRule rule) implements RouteFilter {
     public @Nullable DirectResponse before(FilterContext context) {
         String header = context.request().fields().first("authorization");
         if (header == null || !header.regionMatches(true, 0, "Bearer ", 0, 7)) {
-            return reject(context, 401, "token-missing", "this route needs a token", "Bearer");
+            return reject(context, 401, "token-missing", "This route requires a bearer token", "Bearer");
         }
         TokenVerdict verdict =
                 context.services()
@@ -110,7 +110,7 @@ public record TokenFilter(TokenRule rule) implements RouteFilter {
                             context,
                             401,
                             "token-key",
-                            "the key that signed the token is not known",
+                            "The token is signed with an unknown key",
                             "Bearer error=\"invalid_token\"");
         };
     }

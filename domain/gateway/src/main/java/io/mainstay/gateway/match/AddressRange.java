@@ -28,7 +28,7 @@ public record AddressRange(byte[] address, int bits) {
 
     private static BadClauseException invalid(String text) {
         return new BadClauseException(
-                "'" + text + "' is no range of addresses, allowed: 192.168.1.0/24 or fd00::/8");
+                "'" + text + "' is not a valid address range, allowed: CIDR notation such as 192.168.1.0/24 or fd00::/8");
     }
 
     /// The bytes of an address in text; none if it is a name: nobody is asked.

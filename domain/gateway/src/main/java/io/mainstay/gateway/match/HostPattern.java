@@ -35,7 +35,7 @@ public final class HostPattern {
             labels.add(label.equals("**") ? ANY_LABELS : label(text, label));
         }
         if (labels.isEmpty()) {
-            throw new BadClauseException("the host '" + text + "' has no name in it");
+            throw new BadClauseException("the host pattern '" + text + "' contains no name");
         }
         return new HostPattern(text, List.copyOf(labels));
     }
@@ -60,7 +60,7 @@ public final class HostPattern {
         }
         if (depth != 0) {
             throw new BadClauseException(
-                    "the host '" + text + "' is no pattern: braces do not match");
+                    "invalid host pattern '" + text + "': unbalanced braces");
         }
         return labels;
     }
@@ -91,12 +91,12 @@ public final class HostPattern {
                     });
             at++;
         }
-        Pattern pattern = ClauseArguments.pattern("the expression in " + text, "(?i)" + expression);
+        Pattern pattern = ClauseArguments.pattern("the regular expression in " + text, "(?i)" + expression);
         if (pattern.matcher("").groupCount() != names.size()) {
             throw new BadClauseException(
-                    "the host '"
+                    "the host pattern '"
                             + text
-                            + "' has an expression with groups of its own: write (?:...)");
+                            + "' has a regular expression with capturing groups: use (?:...)");
         }
         boolean hasWildcard = !names.isEmpty() || label.indexOf('*') >= 0 || label.indexOf('?') >= 0;
         return new Label(pattern, List.copyOf(names), hasWildcard ? "" : label.toLowerCase(Locale.ROOT));

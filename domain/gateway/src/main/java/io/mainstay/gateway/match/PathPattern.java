@@ -64,7 +64,7 @@ public final class PathPattern {
             boolean rest = segment.equals("**") || segment.startsWith("{*");
             if (rest) {
                 if (end < text.length() && at > 0) {
-                    throw invalid(text, segment + " may stand at the beginning or at the end only");
+                    throw invalid(text, segment + " is allowed only at the beginning or at the end");
                 }
                 parts.add(new Part.Rest(segment.equals("**") ? "" : variableName(text, segment, 2)));
                 at = end;
@@ -88,14 +88,14 @@ public final class PathPattern {
             } else if (c == '}') {
                 depth--;
                 if (depth < 0) {
-                    throw invalid(text, "a } has no {");
+                    throw invalid(text, "} without a matching {");
                 }
             } else if (c == '/' && depth == 0) {
                 return i;
             }
         }
         if (depth != 0) {
-            throw invalid(text, "a { has no }");
+            throw invalid(text, "{ without a matching }");
         }
         return text.length();
     }
@@ -111,7 +111,7 @@ public final class PathPattern {
                     : new Part.Variable(
                             variableName(text, segment.substring(0, colon) + "}", 1),
                             ClauseArguments.pattern(
-                                    "the expression in " + text,
+                                    "the regular expression in " + text,
                                     segment.substring(colon + 1, segment.length() - 1)));
         }
         if (segment.indexOf('*') < 0 && segment.indexOf('?') < 0 && segment.indexOf('{') < 0) {
@@ -162,9 +162,9 @@ public final class PathPattern {
                     });
             at++;
         }
-        Pattern pattern = ClauseArguments.pattern("the expression in " + text, expression.toString());
+        Pattern pattern = ClauseArguments.pattern("the regular expression in " + text, expression.toString());
         if (pattern.matcher("").groupCount() != names.size()) {
-            throw invalid(text, "an expression in braces has groups of its own: write (?:...)");
+            throw invalid(text, "a regular expression in braces has capturing groups: use (?:...)");
         }
         return new Part.Mixed(pattern, List.copyOf(names));
     }
@@ -179,13 +179,13 @@ public final class PathPattern {
                                                 || c == '_'
                                                 || c == '-'
                                                 || c == '.')) {
-            throw invalid(text, "'" + name + "' is no name of a variable: letters, digits, - and _");
+            throw invalid(text, "'" + name + "' is not a valid variable name: use letters, digits, - and _");
         }
         return name;
     }
 
     private static BadClauseException invalid(String text, String reason) {
-        return new BadClauseException("the path '" + text + "' is no pattern: " + reason);
+        return new BadClauseException("invalid path pattern '" + text + "': " + reason);
     }
 
     /// The segments that every fitting path begins with, up to the first that varies.

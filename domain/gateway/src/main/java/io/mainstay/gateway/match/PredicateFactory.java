@@ -75,10 +75,10 @@ public final class PredicateFactory {
             case "ReadBody", "CloudFoundryRouteService" ->
                     throw new BadClauseException(
                             clause.name()
-                                    + " is code and no declaration: use Header, Query or Path instead");
+                                    + " requires Java code and is not supported: use Header, Query or Path instead");
             default ->
                     throw new BadClauseException(
-                            "there is no predicate '%s', but: %s"
+                            "unknown predicate '%s', allowed: %s"
                                     .formatted(clause.name(), String.join(", ", NAMES)));
         };
     }
@@ -93,7 +93,7 @@ public final class PredicateFactory {
                             : ZonedDateTime.parse(text).toInstant().toEpochMilli();
         } catch (DateTimeException | ArithmeticException | NumberFormatException invalid) {
             throw args.invalid(
-                    name, text, "a moment as 2026-01-20T17:42:47.789+01:00[Europe/Berlin]");
+                    name, text, "a timestamp such as 2026-01-20T17:42:47.789+01:00[Europe/Berlin]");
         }
     }
 
@@ -103,7 +103,7 @@ public final class PredicateFactory {
         long before = timestampMs(args, "datetime2");
         args.rejectUnknown();
         if (after >= before) {
-            throw new BadClauseException("Between needs an earlier and then a later moment");
+            throw new BadClauseException("Between requires the first timestamp to be earlier than the second");
         }
         return request -> request.nowMs() > after && request.nowMs() < before;
     }

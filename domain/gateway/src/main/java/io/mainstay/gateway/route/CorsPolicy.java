@@ -52,7 +52,7 @@ public record CorsPolicy(
         boolean credentials = settings.flag("allow-credentials", false);
         if (credentials && origins.contains("*")) {
             throw new BadClauseException(
-                    "allowed-origins is '*' with allow-credentials, which browsers refuse: write allowed-origin-patterns: '*'");
+                    "allowed-origins is '*' with allow-credentials, which browsers reject: use allowed-origin-patterns: '*'");
         }
         return new CorsPolicy(
                 origins,

@@ -131,11 +131,11 @@ public record RouteExplanation(
             List<String> changes = diff(before, lines(request));
             if (response != null) {
                 earlyStatus = response.status();
-                changes.add("answers with " + earlyStatus);
+                changes.add("responds with " + earlyStatus);
             }
             steps.add(new FilterStep(clauses.get(i), changes, new ArrayList<>()));
         }
-        int status = earlyStatus == 0 ? directStatus(route, context, steps) : earlyStatus;
+        int status = earlyStatus == 0 ? applyResponseFilters(route, context, steps) : earlyStatus;
         String to = context.target() == null ? route.uri().toString() : context.target().toString();
         boolean respondsDirectly = earlyStatus > 0 || (context.target() == null && route.uri().scheme().equals("no"));
         return new RouteExplanation(
@@ -149,7 +149,7 @@ public record RouteExplanation(
     }
 
     /// Filters see an answer in the opposite order. Returns the status that they leave.
-    private static int directStatus(Route route, FilterContext context, List<FilterStep> steps) {
+    private static int applyResponseFilters(Route route, FilterContext context, List<FilterStep> steps) {
         GatewayResponse response = new GatewayResponse(200, new HeaderFields());
         response.fields().add("Content-Type", "application/json");
         context.extraResponseHeaders().forEach(response.fields()::add);

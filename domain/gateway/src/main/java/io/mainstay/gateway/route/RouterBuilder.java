@@ -111,7 +111,7 @@ public final class RouterBuilder {
                         new PlanProblem(
                                 definition,
                                 definition.id(),
-                                "there are two routes with the id '" + definition.id() + "'"));
+                                "duplicate route id '" + definition.id() + "'"));
             }
             Route route = valid ? route(definition) : null;
             if (route != null) {
@@ -172,7 +172,7 @@ public final class RouterBuilder {
                 throw new BadClauseException(
                         "client-certificate is '"
                                 + certificate
-                                + "', allowed: the name of a file, without its end");
+                                + "', allowed: a file name without its extension");
             }
             total = duration(metadata, "total-timeout", 0);
             percent = (int) metadata.number("retry-budget", 0);

@@ -38,7 +38,7 @@ record VersionPredicate(
         List<Function<GatewayRequest, @Nullable String>> sources = sources(settings);
         if (sources.isEmpty()) {
             throw new BadClauseException(
-                    "Version needs to know where requests have their version: set apiversion.use.header, .query-parameter, .path-segment or .media-type-parameter");
+                    "the Version predicate needs a source for the request's version: set apiversion.use.header, .query-parameter, .path-segment or .media-type-parameter");
         }
         return new VersionPredicate(
                 version("version", includesLater ? text.substring(0, text.length() - 1) : text),

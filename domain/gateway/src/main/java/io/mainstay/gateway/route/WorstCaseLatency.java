@@ -48,12 +48,12 @@ public record WorstCaseLatency(long ms, List<String> parts) {
             long attemptMs = route.connectTimeoutMs() + route.responseTimeoutMs();
             sum = attempts * attemptMs;
             parts.add(
-                    "%d x (%d ms to connect + %d ms for an answer)"
+                    "%d x (%d ms to connect + %d ms for the response)"
                             .formatted(attempts, route.connectTimeoutMs(), route.responseTimeoutMs()));
             if (route.uri().scheme().equals("lb") && attempts < MAX_CONNECT_ATTEMPTS) {
                 long failoverMs = (long) (MAX_CONNECT_ATTEMPTS - attempts) * route.connectTimeoutMs();
                 sum += failoverMs;
-                parts.add(failoverMs + " ms for instances that take no connection");
+                parts.add(failoverMs + " ms for unreachable instances");
             }
             long backoffMs = 0;
             for (int i = 1; i < attempts && retry != null; i++) {
@@ -61,7 +61,7 @@ public record WorstCaseLatency(long ms, List<String> parts) {
             }
             if (backoffMs > 0) {
                 sum += backoffMs;
-                parts.add(backoffMs + " ms of pauses");
+                parts.add(backoffMs + " ms of backoff");
             }
         } else {
             parts.add("no response-timeout");
@@ -71,7 +71,7 @@ public record WorstCaseLatency(long ms, List<String> parts) {
 
     private static long cap(long sum, long limitMs, String limitName, List<String> parts) {
         if (limitMs > 0 && (sum == 0 || sum > limitMs)) {
-            parts.add("cut to " + limitMs + " ms by " + limitName);
+            parts.add("capped at " + limitMs + " ms by " + limitName);
             return limitMs;
         }
         return sum;

@@ -33,7 +33,7 @@ public final class GatewayDomain implements Domain {
                     Type.PATH,
                     "gateway.config",
                     "",
-                    "Route file of Spring Cloud Gateway, YAML or properties; read at the start and again when it changes. Routes that are changed by other ways stay until then.");
+                    "Spring Cloud Gateway route file, in YAML or properties format. Loaded at startup and whenever it changes. Route changes made in other ways last until the file changes.");
 
     private final GatewayMachine machine = new GatewayMachine();
     private final DomainContext context;
@@ -92,7 +92,7 @@ public final class GatewayDomain implements Domain {
 
     @Override
     public Map<String, Object> overview() {
-        List<Route> routes = Check.present(service, "not started").router().routes();
+        List<Route> routes = Check.present(service, "The gateway domain is not started").router().routes();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("routes", routes.size());
         fields.put(

@@ -84,7 +84,7 @@ public final class GatewayService implements Gateway {
 
     private static Router emptyRouter() {
         Router emptyRouter = RouterBuilder.build(RoutePlan.EMPTY, 0, _ -> new RouteMetrics()).router();
-        return io.mainstay.common.Check.present(emptyRouter, "no routes cannot be used");
+        return io.mainstay.common.Check.present(emptyRouter, "Failed to build a router for the empty plan");
     }
 
     /// An earlier release may meet what it cannot read: requests go on as before then.
@@ -94,7 +94,7 @@ public final class GatewayService implements Gateway {
         Router ready = result.router();
         if (ready == null) {
             LOG.error(
-                    "The routes of revision {} cannot be used here, those of revision {} stay: {}",
+                    "Cannot load the routes of revision {} on this node; keeping revision {}: {}",
                     version.revision(),
                     previous.revision(),
                     messages(result.problems()));
@@ -237,7 +237,7 @@ public final class GatewayService implements Gateway {
             future.complete(
                     Rejected.of(
                             Reason.LIMIT,
-                            "the change takes %,d bytes in the log, allowed: %,d"
+                            "Route change too large: it takes %,d bytes in the raft log, allowed: %,d"
                                     .formatted(bytes.remaining(), GatewayLimits.MAX_CHANGE_BYTES)));
             return;
         }

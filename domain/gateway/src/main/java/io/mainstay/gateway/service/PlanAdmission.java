@@ -44,13 +44,13 @@ final class PlanAdmission {
         }
         long stored = storedBytes(versions);
         if (added > SMALL_BYTES && added + stored > heapBytes / 2) {
-            return "these routes need about %d MiB of memory and the %d stored versions %d MiB, allowed: %d MiB, half of the heap. Give every node a larger heap"
+            return "Routes too large: they need about %d MiB of memory and the %d stored versions need %d MiB, allowed: %d MiB (half of the heap). Increase the heap on every node"
                     .formatted(added >> 20, versions.size(), stored >> 20, heapBytes >> 21);
         }
         int planBytes = GatewayCommandCodec.planBytes(plan);
         return planBytes < GatewayLimits.MAX_PLAN_BYTES
                 ? ""
-                : "the routes take %,d bytes, allowed: less than %,d"
+                : "Routes too large: they take %,d bytes, allowed: less than %,d"
                         .formatted(planBytes, GatewayLimits.MAX_PLAN_BYTES);
     }
 

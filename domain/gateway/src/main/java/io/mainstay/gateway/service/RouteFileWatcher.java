@@ -57,7 +57,7 @@ final class RouteFileWatcher {
                 warnIfReadDifferently(bytes, digest);
             }
         } catch (IOException e) {
-            LOG.error("The route file {} cannot be read: {}", file.path(), e.toString());
+            LOG.error("Cannot read route file {}: {}", file.path(), e.toString());
         }
     }
 
@@ -83,7 +83,7 @@ final class RouteFileWatcher {
                 || !ClientCredentialStore.withHashedSecrets(plan.settings()).equals(current.plan().settings())) {
             result.problems().forEach(problem -> LOG.warn("{}", problem.format(name)));
             LOG.warn(
-                    "The stored routes differ from what the route file {} means now. They stay until the file changes or is imported with 'mainstay route import'",
+                    "The stored routes differ from how route file {} is interpreted now. They stay in effect until the file changes or is imported with 'mainstay route import'",
                     name);
         }
     }
@@ -94,13 +94,13 @@ final class RouteFileWatcher {
         result.notes().forEach(note -> LOG.info("{}", note.format(name)));
         if (!result.problems().isEmpty()) {
             result.problems().forEach(problem -> LOG.error("{}", problem.format(name)));
-            LOG.error("The route file {} is not used; the routes stay as they were", name);
+            LOG.error("Route file {} was rejected; the routes are unchanged", name);
             return;
         }
         String sibling = unreadSibling(result.profiles());
         if (sibling != null) {
             LOG.error(
-                    "The route file {} is not used: Spring would read {} with it. Join both in a file with another name, separated by a line ---",
+                    "Route file {} was rejected: Spring would also read {}. Merge both into a file with a different name, separated by a '---' line",
                     name,
                     sibling);
             return;
@@ -108,9 +108,9 @@ final class RouteFileWatcher {
         GatewayOutcome outcome =
                 gateway.replace(result.plan(), -1, new ChangeInfo("", "file " + name, digest)).join();
         if (outcome instanceof GatewayOutcome.Done done) {
-            LOG.info("{} routes from {}", done.version().plan().routes().size(), name);
+            LOG.info("Imported {} routes from {}", done.version().plan().routes().size(), name);
         } else {
-            LOG.error("The route file {} could not be taken: {}", name, outcome);
+            LOG.error("Failed to import route file {}: {}", name, outcome);
             // A file above a limit stays there until it changes; anything else may be transient.
             if (!(outcome instanceof GatewayOutcome.Rejected refused
                     && refused.reason() == GatewayOutcome.Reason.LIMIT)) {

@@ -62,7 +62,7 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
                             expectedRevision >= 0 && expectedRevision != versions.getLast().revision()
                                     ? Rejected.of(
                                             Reason.CONFLICT,
-                                            "the routes were changed meanwhile: this was made for revision %d, the present one is %d"
+                                            "The routes were changed concurrently: expected revision %d, but the current revision is %d"
                                                     .formatted(
                                                             expectedRevision,
                                                             versions.getLast().revision()))
@@ -71,7 +71,7 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
                             addVersion(offset, timeMs, put.audit(), PlanDiff.withRoute(plan, put.route()));
                     case Remove(AuditInfo audit, String id) ->
                             PlanDiff.indexOf(plan, id) < 0
-                                    ? Rejected.of(Reason.NOT_FOUND, "there is no route '" + id + "'")
+                                    ? Rejected.of(Reason.NOT_FOUND, "There is no route '" + id + "'")
                                     : addVersion(offset, timeMs, audit, PlanDiff.withoutRoute(plan, id));
                     case Restore restore -> restore(offset, timeMs, restore);
                 });
@@ -84,14 +84,14 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
             }
         }
         return Rejected.of(
-                Reason.NOT_FOUND, "there is no version " + restore.revision() + " of the routes");
+                Reason.NOT_FOUND, "There is no version " + restore.revision() + " of the routes");
     }
 
     private GatewayOutcome addVersion(long offset, long timeMs, AuditInfo audit, RoutePlan plan) {
         if (plan.routes().size() > GatewayLimits.MAX_ROUTES) {
             return Rejected.of(
                     Reason.LIMIT,
-                    "%d routes, allowed: %d"
+                    "Too many routes: %d, allowed: %d"
                             .formatted(plan.routes().size(), GatewayLimits.MAX_ROUTES));
         }
         PlanVersion previous = versions.getLast();
@@ -128,7 +128,7 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
         FormatLevel.requireSupported(version);
         versions.clear();
         versions.addAll(GatewaySnapshotCodec.decode(section));
-        Check.that(!versions.isEmpty(), "a snapshot without a version of the routes");
+        Check.that(!versions.isEmpty(), "The gateway snapshot contains no version of the routes");
         changed = true;
     }
 

@@ -49,10 +49,10 @@ public record JwkSet(Map<String, PublicKey> keys) {
                 }
             }
         } catch (JacksonException | GeneralSecurityException invalid) {
-            throw new IllegalArgumentException("no JWK set: " + invalid.getMessage(), invalid);
+            throw new IllegalArgumentException("Invalid JWK set: " + invalid.getMessage(), invalid);
         }
         if (keys.isEmpty()) {
-            throw new IllegalArgumentException("a JWK set without RSA or EC keys");
+            throw new IllegalArgumentException("The JWK set contains no usable RSA or EC key");
         }
         return new JwkSet(keys);
     }

@@ -51,7 +51,7 @@ public final class JwtVerifier {
     public static TokenVerdict verify(String token, TokenRule rule, JwkSet keys, long nowMs) {
         String[] parts = token.length() > MAX_TOKEN_CHARS ? new String[0] : token.split("\\.", -1);
         if (parts.length != 3) {
-            return new Invalid("the token is no signed JWT");
+            return new Invalid("The token is not a signed JWT");
         }
         try {
             JsonNode joseHeader = decodeObject(parts[0]);
@@ -59,24 +59,24 @@ public final class JwtVerifier {
             boolean allowed =
                     rule.algorithms().isEmpty() || rule.algorithms().contains(text(joseHeader, "alg"));
             if (algorithm == null || !allowed || joseHeader.has("crit")) {
-                return new Invalid("the token is signed in a way that is not taken");
+                return new Invalid("The token's signature algorithm or critical header is not accepted");
             }
             PublicKey key = keys.find(text(joseHeader, "kid"));
             if (key == null) {
                 return new UnknownKey();
             }
             if (!key.getAlgorithm().equals(algorithm.keyType)) {
-                return new Invalid("the token's signature does not fit its key");
+                return new Invalid("The token's signature algorithm does not match its key");
             }
             Signature signature = Signature.getInstance(algorithm.name);
             signature.initVerify(key);
             signature.update((parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII));
             if (!signature.verify(Base64.getUrlDecoder().decode(parts[2]))) {
-                return new Invalid("the token's signature is wrong");
+                return new Invalid("The token's signature is invalid");
             }
             return validateClaims(decodeObject(parts[1]), rule, nowMs / 1_000);
         } catch (JacksonException | GeneralSecurityException | IllegalArgumentException malformed) {
-            return new Invalid("the token cannot be read");
+            return new Invalid("The token is malformed");
         }
     }
 
@@ -106,7 +106,7 @@ public final class JwtVerifier {
         if (node instanceof ObjectNode) {
             return node;
         }
-        throw new IllegalArgumentException("no object");
+        throw new IllegalArgumentException("Not a JSON object");
     }
 
     private static String text(JsonNode node, String name) {
@@ -118,22 +118,22 @@ public final class JwtVerifier {
         JsonNode expiresAt = claims.path("exp");
         JsonNode notBefore = claims.path("nbf");
         if (!expiresAt.isNumber() || expiresAt.asLong() + MAX_CLOCK_SKEW_SECONDS <= nowSeconds) {
-            return new Invalid("the token has expired");
+            return new Invalid("The token has expired");
         }
         if (notBefore.isNumber() && notBefore.asLong() - MAX_CLOCK_SKEW_SECONDS > nowSeconds) {
-            return new Invalid("the token is not valid yet");
+            return new Invalid("The token is not valid yet");
         }
         if (!rule.issuer().isEmpty() && !rule.issuer().equals(text(claims, "iss"))) {
-            return new Invalid("the token is of another issuer");
+            return new Invalid("The token's issuer is not accepted");
         }
         if (!rule.audiences().isEmpty()
                 && texts(claims, "aud").stream().noneMatch(rule.audiences()::contains)) {
-            return new Invalid("the token is for somebody else");
+            return new Invalid("The token's audience is not accepted");
         }
         List<String> scopes = new ArrayList<>(texts(claims, "scope"));
         scopes.addAll(texts(claims, "scp"));
         if (!scopes.containsAll(rule.scopes())) {
-            return new Forbidden("the token lacks the scope " + String.join(" ", rule.scopes()));
+            return new Forbidden("The token lacks the scope " + String.join(" ", rule.scopes()));
         }
         return new Valid(new Caller(text(claims, "sub"), flatten(claims)));
     }

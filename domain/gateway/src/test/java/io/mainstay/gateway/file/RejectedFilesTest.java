@@ -86,9 +86,9 @@ class RejectedFilesTest {
                         "filters: '', 'filters[0]': RequireClient",
                                 "both as one value and as a list",
                         "filters: [{name: RequireClient, args: key}]", "must be a map",
-                        "filters: 'PreserveHostHeader, OwnAuth'", "no filter 'OwnAuth'",
-                        "filter: [RequireClient]", "a route has no 'filter'",
-                        "URI: 'lb://b'", "is set already",
+                        "filters: 'PreserveHostHeader, OwnAuth'", "unknown filter 'OwnAuth'",
+                        "filter: [RequireClient]", "unknown route key 'filter'",
+                        "URI: 'lb://b'", "is already set",
                         "enabled: never", "allowed: true or false",
                         "predicates: ['Path=#{@paths.open}']", "SpEL",
                         "predicates: [Path=/@base@/**]", "--set base=")
@@ -215,7 +215,7 @@ class RejectedFilesTest {
         assertThat(problems(ROUTE.replace("lb://a", "${".repeat(deep) + "}".repeat(deep))))
                 .contains("nested more than 20 levels");
         assertThat(problems(ROUTE + "---\nspring.profiles: " + "(".repeat(deep)))
-                .contains("no profile expression");
+                .contains("not a valid profile expression");
 
         StringBuilder aliases = new StringBuilder("a0: &a0 {k: v}\n");
         StringBuilder placeholders = new StringBuilder("p0: " + "x".repeat(1_000) + "\n");

@@ -111,7 +111,7 @@ class RouteFileReaderTest {
         assertThat(reading.notes())
                 .extracting(one -> one.format("gw.yml"))
                 .containsExactly(
-                        "gw.yml:5: route 'a': the circuit breaker's time limit is 3000 ms, but the attempts can take 6000 ms: 3 x (1000 ms to connect + 1000 ms for an answer)");
+                        "gw.yml:5: route 'a': the circuit breaker's time limit is 3000 ms, but the attempts can take 6000 ms: 3 x (1000 ms to connect + 1000 ms for the response)");
     }
 
     @Test
@@ -194,16 +194,16 @@ class RouteFileReaderTest {
                         one ->
                                 assertThat(one)
                                         .startsWith(
-                                                "gw.yml:6: route 'a': there is no predicate 'Pfad'"),
+                                                "gw.yml:6: route 'a': unknown predicate 'Pfad'"),
                         one ->
                                 assertThat(one)
                                         .startsWith(
-                                                "gw.yml:8: route 'a': TokenRelay needs a session"),
+                                                "gw.yml:8: route 'a': TokenRelay needs a Spring Security session"),
                         one ->
                                 assertThat(one)
                                         .isEqualTo(
                                                 "gw.yml:9: route 'a': StripPrefix's parts is 'x', allowed: 0 to 1000"),
-                        one -> assertThat(one).startsWith("gw.yml:10: the route 'b' needs a uri"),
+                        one -> assertThat(one).startsWith("gw.yml:10: route 'b' needs a uri"),
                         one -> assertThat(one).startsWith("gw.yml:14: ${NOWHERE} has no value"));
     }
 

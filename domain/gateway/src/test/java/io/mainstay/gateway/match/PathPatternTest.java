@@ -78,10 +78,10 @@ class PathPatternTest {
     void invalidPatternsAreRejectedWithAReason() {
         assertThatThrownBy(() -> PathPattern.of("/a/{x"))
                 .isInstanceOf(BadClauseException.class)
-                .hasMessageContaining("a { has no }");
+                .hasMessageContaining("{ without a matching }");
         assertThatThrownBy(() -> PathPattern.of("/a/**/b"))
-                .hasMessageContaining("at the beginning or at the end only");
+                .hasMessageContaining("only at the beginning or at the end");
         assertThatThrownBy(() -> PathPattern.of("/{x:[}"))
-                .hasMessageContaining("no regular expression");
+                .hasMessageContaining("not a valid regular expression");
     }
 }

@@ -106,13 +106,13 @@ class RouteExplanationTest {
                 .isEqualTo(
                         new WorstCaseLatency(
                                 18_000,
-                                List.of("3 x (1000 ms to connect + 5000 ms for an answer)")));
+                                List.of("3 x (1000 ms to connect + 5000 ms for the response)")));
         assertThat(
                         build(route("orders", List.of("Path=/**"), List.of("Retry=3"), times))
                                 .problems())
                 .singleElement()
                 .extracting(PlanProblem::message)
                 .isEqualTo(
-                        "total-timeout is 18000 ms, but the attempts can take 24000 ms: 4 x (1000 ms to connect + 5000 ms for an answer)");
+                        "total-timeout is 18000 ms, but the attempts can take 24000 ms: 4 x (1000 ms to connect + 5000 ms for the response)");
     }
 }

@@ -12,53 +12,53 @@ public enum GroupSetting {
             "share.auto.offset.reset",
             "latest",
             List.of("latest", "earliest"),
-            "where a share group begins in a partition"),
+            "Initial offset of a share group in a partition."),
     SHARE_ISOLATION(
             "share.isolation.level",
             "read_uncommitted",
             List.of("read_uncommitted", "read_committed"),
-            "whether a share group gets records of transactions that are open or were given up"),
+            "Whether a share group receives records of open and aborted transactions."),
     SHARE_LOCK_MS(
             "share.record.lock.duration.ms",
             "30000",
             15_000,
             60_000,
-            "how long a member has a record before another one gets it"),
+            "Time for which a member holds an acquired record before it is redelivered."),
     SHARE_DELIVERY_LIMIT(
-            "share.delivery.count.limit", "5", 2, 10, "how often a record is given, at most"),
+            "share.delivery.count.limit", "5", 2, 10, "Maximum number of delivery attempts per record."),
     SHARE_SESSION_MS(
             "share.session.timeout.ms",
             "45000",
             45_000,
             60_000,
-            "how long a member of a share group may be silent"),
+            "Time without a heartbeat after which a share group member is removed."),
     SHARE_HEARTBEAT_MS(
             "share.heartbeat.interval.ms",
             "5000",
             5_000,
             15_000,
-            "how often a member of a share group beats"),
+            "Heartbeat interval of share group members."),
     CONSUMER_SESSION_MS(
             "consumer.session.timeout.ms",
             "45000",
             45_000,
             60_000,
-            "how long a member of a consumer group may be silent, with group.protocol=consumer"),
+            "Time without a heartbeat after which a consumer group member is removed, with group.protocol=consumer."),
     CONSUMER_HEARTBEAT_MS(
             "consumer.heartbeat.interval.ms",
             "5000",
             5_000,
             15_000,
-            "how often a member of a consumer group beats, with group.protocol=consumer"),
+            "Heartbeat interval of consumer group members, with group.protocol=consumer."),
     DEAD_LETTER_TOPIC(
             "errors.deadletterqueue.topic.name",
             "",
-            "topic that gets what no member of a share group takes; none: such records are passed over"),
+            "Dead letter topic for records that a share group rejects or that reach the delivery limit; empty: such records are skipped."),
     DEAD_LETTER_COPY_RECORD(
             "errors.deadletterqueue.copy.record.enable",
             "false",
             List.of("false", "true"),
-            "whether a dead letter has the record itself, and not only where it was");
+            "Whether a dead letter includes the original record, and not only its topic, partition and offset.");
 
     /// Of a topic that clients may write to.
     private static final Pattern TOPIC_NAME = Pattern.compile("(?!__)[a-zA-Z0-9._-]{0,249}");
@@ -126,7 +126,7 @@ public enum GroupSetting {
             String value = change.getValue();
             String error =
                     setting == null
-                            ? "a group has no setting '%s' here".formatted(change.getKey())
+                            ? "Unknown or unsupported group setting '%s'".formatted(change.getKey())
                             : value == null ? null : setting.validate(value);
             if (error != null) {
                 return error;
@@ -139,18 +139,18 @@ public enum GroupSetting {
         if (!isNumber() && choices.isEmpty()) {
             return TOPIC_NAME.matcher(value).matches()
                     ? null
-                    : "%s is '%s', allowed: the name of a topic that does not begin with '__'"
+                    : "Invalid %s: '%s' (allowed: a topic name that does not start with '__')"
                             .formatted(key, value);
         }
         if (!isNumber()) {
             return choices.contains(value)
                     ? null
-                    : "%s is '%s', allowed: %s".formatted(key, value, String.join(", ", choices));
+                    : "Invalid %s: '%s' (allowed: %s)".formatted(key, value, String.join(", ", choices));
         }
         boolean isInteger = value.matches("\\d{1,9}");
         int number = isInteger ? Integer.parseInt(value) : 0;
         return isInteger && number >= min && number <= max
                 ? null
-                : "%s is '%s', allowed: %d to %d".formatted(key, value, min, max);
+                : "Invalid %s: '%s' (allowed: %d to %d)".formatted(key, value, min, max);
     }
 }

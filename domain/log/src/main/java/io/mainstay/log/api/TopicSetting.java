@@ -25,17 +25,17 @@ public enum TopicSetting {
             "retention.bytes",
             AllowedValues.longs(Long.MIN_VALUE),
             "-1",
-            "Bytes that a partition keeps before its oldest records are removed; -1: no limit."),
+            "Bytes that a partition retains before its oldest records are removed; -1: no limit."),
     MAX_MESSAGE_BYTES(
             "max.message.bytes",
             AllowedValues.ints(0, Long.MAX_VALUE),
             "1048588",
-            "Largest batch of records, as it is sent; at most 34603008 (33 MiB) takes effect."),
+            "Maximum size of a record batch as sent; values above 34603008 (33 MiB) are capped."),
     MAX_DECOMPRESSED_MESSAGE_BYTES(
             "max.decompressed.message.bytes",
             AllowedValues.ints(1, Integer.MAX_VALUE - 8),
             "2147483639",
-            "Largest record of a compressed batch after decompression; the default stands for the node's limit of 64 MiB."),
+            "Maximum size of a record in a compressed batch after decompression; the default means the node's limit of 64 MiB."),
     MESSAGE_TIMESTAMP_TYPE(
             "message.timestamp.type",
             AllowedValues.words(Kind.CHOICE, "CreateTime", "LogAppendTime"),
@@ -80,7 +80,7 @@ public enum TopicSetting {
             "delete.retention.ms",
             AllowedValues.longs(-1),
             "86400000",
-            "How long a tombstone stays after compaction first saw it."),
+            "Time for which a tombstone is retained after compaction first sees it."),
     DEAD_LETTER_ENABLE(
             "errors.deadletterqueue.group.enable",
             AllowedValues.SWITCH,
@@ -90,27 +90,27 @@ public enum TopicSetting {
             "max.compaction.lag.ms",
             AllowedValues.longs(-1),
             "9223372036854775807",
-            "Records that are older are compacted however little that frees."),
+            "Age after which records are compacted regardless of min.cleanable.dirty.ratio."),
     MIN_CLEANABLE_DIRTY_RATIO(
             "min.cleanable.dirty.ratio",
             new AllowedValues(Kind.FRACTION, 0, 1, List.of()),
             "0.5",
-            "A partition is compacted when this share of its bytes arrived since the last pass."),
+            "Fraction of a partition's bytes that must be uncompacted before it is compacted."),
     MIN_COMPACTION_LAG_MS(
             "min.compaction.lag.ms",
             AllowedValues.longs(-1),
             "0",
-            "Records that are younger are not compacted."),
+            "Minimum age of a record before it can be compacted."),
     SEGMENT_BYTES(
             "segment.bytes",
             AllowedValues.ints(-1, Long.MAX_VALUE),
             "1073741824",
-            "New bytes from which a partition is considered for compaction; 16 MiB if that is less."),
+            "Uncompacted bytes at which a partition is considered for compaction; capped at 16 MiB."),
     SEGMENT_MS(
             "segment.ms",
             AllowedValues.longs(-1),
             "604800000",
-            "Age of the oldest uncompacted record from which a partition is considered for compaction."),
+            "Age of the oldest uncompacted record at which a partition is considered for compaction."),
     UNCLEAN_LEADER_ELECTION_ENABLE(
             "unclean.leader.election.enable",
             AllowedValues.SWITCH,
@@ -188,7 +188,7 @@ public enum TopicSetting {
     }
 
     TopicSetting(String key, AllowedValues allowed, String defaultValue) {
-        this(key, allowed, defaultValue, "Stored and shown; no effect that a client can see.");
+        this(key, allowed, defaultValue, "Stored and reported for compatibility; has no effect that a client can see.");
     }
 
     public String key() {

@@ -65,7 +65,7 @@ public final class BatchValidator {
         } catch (IOException | RuntimeException e) {
             return invalid(
                     Reason.INVALID,
-                    "Records of the batch cannot be read: "
+                    "Cannot parse the records of the batch: "
                             + (e.getMessage() == null ? e : e.getMessage()));
         }
     }
@@ -101,7 +101,7 @@ public final class BatchValidator {
             return new Invalid(
                     new Rejected(
                             hasInvalidTimestamp ? Reason.INVALID_TIMESTAMP : Reason.INVALID,
-                            "Batch rejected for %d invalid records, the first one: %s"
+                            "Batch rejected: %d invalid records. First error: %s"
                                     .formatted(invalidRecords, errors.getFirst().message()),
                             errors));
         }
@@ -120,7 +120,7 @@ public final class BatchValidator {
     private String outOfRange(long timestamp) {
         return "Timestamp "
                 + timestamp
-                + " is out of range: the time is "
+                + " is out of range: the current time is "
                 + nowMs
                 + (timestamp > nowMs
                         ? ", message.timestamp.after.max.ms is " + policy.maxAfterMs()
@@ -149,7 +149,7 @@ public final class BatchValidator {
             if (copy == null) {
                 return invalid(
                         Reason.TOO_LARGE,
-                        "Batch has more than %d bytes in the topic's compression.type"
+                        "Batch exceeds %d bytes after conversion to the topic's compression.type"
                                 .formatted(policy.maxBatchBytes()));
             }
         } else if (wrongHeader) {

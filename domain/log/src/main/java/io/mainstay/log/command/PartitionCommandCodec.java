@@ -144,7 +144,7 @@ public final class PartitionCommandCodec {
                     bytes,
                     small.header());
         }
-        throw new Check.InvariantViolation("a large body for " + command);
+        throw new Check.InvariantViolation("Unexpected large payload for " + command);
     }
 
     private static Append withPayload(Append small, long address, int bytes) {
@@ -204,7 +204,7 @@ public final class PartitionCommandCodec {
                             rest.getInt());
             default ->
                     throw new Check.InvariantViolation(
-                            "a command of kind " + kind + " for partitions");
+                            "Unknown command kind " + kind + " for partitions");
         };
     }
 }

@@ -127,7 +127,7 @@ public sealed interface ProducerTransactionCommand {
             case 7 -> new Decide(name, producer(in), in.flag(), in.flag(), in.number());
             case 8 -> new Expire(name, in.number());
             case 9 -> new Complete(name, in.number());
-            default -> throw new Check.InvariantViolation("a command of transactions, kind " + kind);
+            default -> throw new Check.InvariantViolation("Unknown producer transaction command kind " + kind);
         };
     }
 

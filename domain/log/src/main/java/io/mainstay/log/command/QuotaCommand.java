@@ -71,6 +71,6 @@ public record QuotaCommand(List<Change> changes) {
                 return kind;
             }
         }
-        throw new Check.InvariantViolation("a quota of kind " + number);
+        throw new Check.InvariantViolation("Unknown quota kind " + number);
     }
 }

@@ -131,7 +131,7 @@ public final class CompactionPass {
             return retained == null || retained.remaining() <= storage.maxBatchBytes() ? retained : batch;
         } catch (RuntimeException e) {
             LOG.warn(
-                    "partition {}: the records of a batch at offset {} cannot be read, and it stays whole",
+                    "Cannot parse a batch of partition {} at offset {}; compaction keeps it unchanged",
                     view.id(),
                     batch.getLong(batch.position()),
                     e);

@@ -55,7 +55,7 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
         TopicView topic = local.topicStore().topics().topic(resetRequest.topic());
         return topic == null
                 ? CompletableFuture.completedFuture(
-                        new ResetOutcome.Rejected("there is no topic '" + resetRequest.topic() + "'"))
+                        new ResetOutcome.Rejected("Unknown topic '" + resetRequest.topic() + "'"))
                 : local.resetOffsets(resetRequest.group(), topic, resetRequest.to(), resetRequest.dryRun());
     }
 

@@ -145,7 +145,7 @@ final class ConsumerGroupRpcs {
                     case 1 -> new ResetTarget.Latest();
                     case 2 -> new ResetTarget.Offset(in.number());
                     case 3 -> new ResetTarget.Since(in.number());
-                    default -> throw new IllegalArgumentException("target " + kind);
+                    default -> throw new IllegalArgumentException("Unknown offset reset target " + kind);
                 };
         return new ResetRequest(group, topic, to, dryRun);
     }

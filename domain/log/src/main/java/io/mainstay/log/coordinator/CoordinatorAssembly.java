@@ -111,7 +111,7 @@ record CoordinatorAssembly(
                             CoordinatorMetadataImage.class);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
-                    "the coordinator of this version of Kafka keeps topics in another way", e);
+                    "Incompatible Kafka version: cannot access GroupCoordinatorService.metadataImage", e);
         }
     }
 
@@ -160,7 +160,7 @@ record CoordinatorAssembly(
                             parts.time);
         } catch (Throwable e) {
             throw new IllegalStateException(
-                    "the coordinator of this version of Kafka is made in another way", e);
+                    "Incompatible Kafka version: cannot construct GroupCoordinatorService", e);
         }
     }
 }

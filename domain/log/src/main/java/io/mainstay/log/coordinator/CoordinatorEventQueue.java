@@ -68,7 +68,7 @@ final class CoordinatorEventQueue implements CoordinatorEventProcessor {
         try {
             event.run();
         } catch (RuntimeException e) {
-            LOG.error("A request of a consumer group failed", e);
+            LOG.error("A consumer group request failed", e);
             event.complete(e);
         }
     }

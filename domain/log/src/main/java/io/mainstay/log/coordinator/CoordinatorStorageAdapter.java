@@ -57,7 +57,7 @@ final class CoordinatorStorageAdapter implements PartitionWriter, CoordinatorLoa
             short transactionVersion) {
         if (records.sizeInBytes() > MAX_BATCH_BYTES) {
             throw new RecordTooLargeException(
-                    "A write of a consumer group has %d bytes, above the limit of %d"
+                    "Consumer group write of %d bytes exceeds the limit of %d"
                             .formatted(records.sizeInBytes(), MAX_BATCH_BYTES));
         }
         return partitions.get(partition.partition()).append(records);

@@ -107,7 +107,7 @@ final class CoordinatorWriteQueue {
         boolean marker = command.end() != TransactionEnd.NONE;
         if (queuedBytes > MAX_QUEUED_BYTES && !marker) {
             throw new NotLeaderOrFollowerException(
-                    "Too many writes of consumer groups are pending");
+                    "Too many consumer group writes are pending");
         }
         written += marker ? 1 : command.entries().size();
         add(

@@ -213,7 +213,7 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
             throw new NotLeaderOrFollowerException("This node does not coordinate " + partition);
         }
         if (isDiskFull() && !records.firstBatch().isControlBatch()) {
-            throw new NotLeaderOrFollowerException("The disk is below disk.watermark-bytes");
+            throw new NotLeaderOrFollowerException("Write rejected: free disk space is below disk.watermark-bytes");
         }
         return writes.append(records);
     }

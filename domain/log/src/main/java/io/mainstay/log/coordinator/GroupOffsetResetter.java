@@ -31,7 +31,7 @@ record GroupOffsetResetter(OffsetRequestHandler offsets, TopicStore topicStore) 
             PartitionOffsets range = topicStore.localOffsets(topic, partition);
             if (range == null) {
                 return rejected(
-                        "this node has no copy of partition %d of %s"
+                        "This node has no replica of partition %d of topic '%s'"
                                 .formatted(partition, topic.name()));
             }
             changes.add(
@@ -49,7 +49,7 @@ record GroupOffsetResetter(OffsetRequestHandler offsets, TopicStore topicStore) 
                         found -> {
                             if (!found) {
                                 return rejected(
-                                        "the search by timestamp failed: records cannot be read, or it timed out");
+                                        "Offset lookup by timestamp failed: the records cannot be read, or the search timed out");
                             }
                             List<OffsetChange> all = changes.stream().map(CompletableFuture::join).toList();
                             return dryRun

@@ -147,6 +147,6 @@ record GroupRequestRouter(GroupCoordinatorService service, OffsetRequestHandler 
                                             .build(version)
                                             .data());
         }
-        throw new IllegalArgumentException("no request of a consumer group: " + request);
+        throw new IllegalArgumentException("Not a consumer group request: " + request);
     }
 }

@@ -139,7 +139,7 @@ record LocalConsumerGroupAdmin(
     }
 
     static String activeGroupMessage(String name) {
-        return "somebody reads for the group '%s': stop its consumers first".formatted(name);
+        return "Consumer group '%s' has active members; stop its consumers first".formatted(name);
     }
 
     @Override

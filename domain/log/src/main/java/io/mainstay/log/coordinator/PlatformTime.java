@@ -19,6 +19,6 @@ record PlatformTime(Clock clock) implements Time {
 
     @Override
     public void sleep(long ms) {
-        throw new UnsupportedOperationException("nobody sleeps here");
+        throw new UnsupportedOperationException("The group coordinator must not sleep");
     }
 }

@@ -230,7 +230,7 @@ record SharePersister(ShareProgressStore store, TopicStore topicStore) implement
 
     private static <T> CompletableFuture<T> unsupported() {
         return CompletableFuture.failedFuture(
-                new UnsupportedOperationException("leaders of partitions use the table itself"));
+                new UnsupportedOperationException("Partition leaders access share group state directly, not through the persister"));
     }
 
     @Override

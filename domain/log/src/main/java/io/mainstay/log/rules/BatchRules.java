@@ -46,18 +46,18 @@ public final class BatchRules {
         int magic = bytes > BatchHeader.MAGIC_AT ? batch.get(at + BatchHeader.MAGIC_AT) : 0;
         if (length < MIN_LENGTH || magic < 0 || magic > BatchHeader.MAGIC) {
             return corrupt(
-                    "Batch has an impossible length (%d) or format (%d)".formatted(length, magic));
+                    "Batch has an invalid length (%d) or format (%d)".formatted(length, magic));
         }
         if (length != bytes - BatchHeader.BEFORE_LENGTH_BYTES) {
             return invalid(
-                    "Expected exactly one batch for each partition, but its %d bytes are not one"
+                    "Expected exactly one batch per partition, but the %d bytes are not a single batch"
                             .formatted(bytes));
         }
         if (magic != BatchHeader.MAGIC) {
             return invalid("Batch has format %d (allowed: 2)".formatted(magic));
         }
         return bytes < BatchHeader.BYTES
-                ? corrupt("Batch has %d bytes, fewer than its header".formatted(bytes))
+                ? corrupt("Batch of %d bytes is shorter than a batch header".formatted(bytes))
                 : null;
     }
 
@@ -74,16 +74,16 @@ public final class BatchRules {
         int at = batch.position();
         if (batch.getLong(at) != 0) {
             return invalid(
-                    "Batch has the base offset %d (allowed: 0)".formatted(batch.getLong(at)));
+                    "Batch has base offset %d (allowed: 0)".formatted(batch.getLong(at)));
         }
         if (bytes > Math.min(maxBytes, MAX_BATCH_BYTES)) {
             return new Rejected(
                     Reason.TOO_LARGE,
-                    "a batch of %d bytes, allowed: %d"
+                    "Batch of %d bytes exceeds the limit of %d (max.message.bytes)"
                             .formatted(bytes, Math.min(maxBytes, MAX_BATCH_BYTES)));
         }
         if (batch.getInt(at + BatchHeader.CRC_AT) != crc(batch)) {
-            return corrupt("the checksum of the batch does not match its bytes");
+            return corrupt("Batch is corrupt: its CRC does not match its content");
         }
         return validateHeader(batch, at);
     }
@@ -93,17 +93,17 @@ public final class BatchRules {
         int count = batch.getInt(at + BatchHeader.COUNT_AT);
         if (count <= 0 || header.lastOffsetDelta() != count - 1) {
             return invalid(
-                    "a batch of %d records whose last one is number %d"
+                    "Batch has an invalid record count: %d records, last offset delta %d"
                             .formatted(count, header.lastOffsetDelta()));
         }
         if (header.isControl()) {
-            return invalid("clients do not write control batches");
+            return invalid("Clients must not write control batches");
         }
         if (BatchHeader.codec(batch) > BatchHeader.ZSTD) {
-            return invalid("Batch has the unknown codec " + BatchHeader.codec(batch));
+            return invalid("Batch has unknown compression codec " + BatchHeader.codec(batch));
         }
         return header.hasProducer() && (header.sequence() < 0 || header.producerEpoch() < 0)
-                ? invalid("a producer's id without its epoch or the number of the record")
+                ? invalid("Batch has a producer id but no producer epoch or base sequence")
                 : null;
     }
 

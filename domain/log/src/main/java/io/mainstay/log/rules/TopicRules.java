@@ -79,8 +79,8 @@ public final class TopicRules {
     }
 
     private static String canonical(String key, String value) {
-        TopicSetting setting = Check.present(TopicSetting.of(key), "a known setting");
-        return Check.present(TopicSettingParser.canonical(setting, value), "a valid value");
+        TopicSetting setting = Check.present(TopicSetting.of(key), "Unknown topic setting after validation");
+        return Check.present(TopicSettingParser.canonical(setting, value), "Invalid topic setting value after validation");
     }
 
     /// Kafka's rule.
@@ -95,7 +95,7 @@ public final class TopicRules {
                 ? null
                 : new Rejected(
                         Reason.BAD_NAME,
-                        "the topic name '%s' is not 1 to %d letters a to z or A to Z, digits, '.', '_' or '-'"
+                        "Invalid topic name '%s' (allowed: 1 to %d characters from a-z, A-Z, 0-9, '.', '_' and '-')"
                                 .formatted(abbreviate(name), MAX_NAME_LENGTH));
     }
 
@@ -117,7 +117,7 @@ public final class TopicRules {
                 ? null
                 : new Rejected(
                         Reason.BAD_PARTITIONS,
-                        "a topic has 1 to %d partitions, not %d"
+                        "Partition count must be between 1 and %d, but is %d"
                                 .formatted(MAX_PARTITIONS, partitions));
     }
 
@@ -141,7 +141,7 @@ public final class TopicRules {
         long min = valueAfterChange(minLag, changes, current);
         long max = valueAfterChange(maxLag, changes, current);
         return max >= 0 && min > max
-                ? invalidSetting("%s (%d) is above %s (%d)".formatted(minLag.key(), min, maxLag.key(), max))
+                ? invalidSetting("%s (%d) must not exceed %s (%d)".formatted(minLag.key(), min, maxLag.key(), max))
                 : null;
     }
 
@@ -159,12 +159,12 @@ public final class TopicRules {
     private static @Nullable Rejected validateValue(String key, String value, boolean legacy) {
         TopicSetting setting = TopicSetting.of(key);
         if (setting == null) {
-            return invalidSetting("there is no setting '%s' of a topic".formatted(abbreviate(key)));
+            return invalidSetting("Unknown topic setting '%s'".formatted(abbreviate(key)));
         }
         String canonical = TopicSettingParser.canonical(setting, value);
         if (canonical == null) {
             return invalidSetting(
-                    "%s is '%s', allowed: %s"
+                    "Invalid %s: '%s' (allowed: %s)"
                             .formatted(key, abbreviate(value), TopicSettingParser.describe(setting)));
         }
         if (canonical.equals(setting.defaultValue())) {
@@ -180,7 +180,7 @@ public final class TopicRules {
                             .formatted(key, canonical, BatchRules.MAX_DECOMPRESSED_RECORD_BYTES));
         }
         return legacy && UNKNOWN_TO_LEGACY_NODES.contains(setting)
-                ? invalidSetting(key + " cannot be set until 'mainstay cluster finalize' ends the upgrade")
+                ? invalidSetting(key + " cannot be set until the upgrade is completed with 'mainstay cluster finalize'")
                 : null;
     }
 

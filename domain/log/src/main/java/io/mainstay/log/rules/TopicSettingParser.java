@@ -72,13 +72,13 @@ public final class TopicSettingParser {
                     yield "1 to 9, or -1";
                 }
                 yield allowed.max() < Long.MAX_VALUE
-                        ? "a whole number, %d to %d".formatted(allowed.min(), allowed.max())
-                        : "a whole number, %d and up".formatted(Math.max(-2, allowed.min()));
+                        ? "an integer from %d to %d".formatted(allowed.min(), allowed.max())
+                        : "an integer of at least %d".formatted(Math.max(-2, allowed.min()));
             }
             case FRACTION -> "0 to 1";
             case SWITCH, CHOICE -> String.join(", ", allowed.words());
-            case LIST -> String.join(", ", allowed.words()) + ", several with commas, or none";
-            case REPLICAS -> "pairs partition:node with commas, or *";
+            case LIST -> String.join(", ", allowed.words()) + ", a comma-separated list of these, or empty";
+            case REPLICAS -> "comma-separated partition:node pairs, or *";
         };
     }
 }

@@ -83,7 +83,7 @@ public final class RecordSearcher {
                     try {
                         scan(outcome);
                     } catch (RuntimeException e) {
-                        complete("the records at offset %d cannot be read: %s".formatted(next, e));
+                        complete("Cannot read the records at offset %d: %s".formatted(next, e));
                     }
                 });
     }
@@ -106,10 +106,10 @@ public final class RecordSearcher {
             }
             case ReadOutcome.OutOfRange(var offsets) ->
                     complete(
-                            "the partition has offsets from %d to %d"
+                            "Offset out of range: the partition has offsets %d to %d"
                                     .formatted(offsets.start(), offsets.end()));
-            case ReadOutcome.NoPartition() -> complete("there is no such partition");
-            case ReadOutcome.NotLeader() -> complete("another node leads the partition");
+            case ReadOutcome.NoPartition() -> complete("The partition does not exist");
+            case ReadOutcome.NotLeader() -> complete("This node is not the leader of the partition");
             case ReadOutcome.Corrupt(String message) -> complete(message);
         }
     }

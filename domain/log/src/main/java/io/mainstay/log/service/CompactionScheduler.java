@@ -86,13 +86,13 @@ final class CompactionScheduler {
                                 topic.number(TopicSetting.DELETE_RETENTION_MS));
                 boolean done = new CompactionPass(view, new RaftStorage(group), filter).run(limit);
                 LOG.debug(
-                        "topic {}: a pass over partition {} {}",
+                        "Topic '{}': compaction of partition {} {}",
                         topic.name(),
                         partition,
-                        done ? "is finished" : "was given up");
+                        done ? "finished" : "was aborted");
             }
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            LOG.warn("topic {}: partition {} is not compacted", topic.name(), partition, e);
+            LOG.warn("Topic '{}': compaction of partition {} failed", topic.name(), partition, e);
         }
     }
 

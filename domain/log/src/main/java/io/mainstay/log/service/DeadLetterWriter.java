@@ -72,7 +72,7 @@ final class DeadLetterWriter {
         if (!to.setting(TopicSetting.DEAD_LETTER_ENABLE).equals("true")) {
             return retryLater(
                     group,
-                    "the topic '%s' does not take any: set its %s to true"
+                    "topic '%s' does not accept dead letters; set its %s to true"
                             .formatted(name, TopicSetting.DEAD_LETTER_ENABLE.key()));
         }
         Origin origin = new Origin(group, from.name(), TopicView.indexOf(key.partition()));
@@ -148,7 +148,7 @@ final class DeadLetterWriter {
         Long before = lastWarningNanos.get(group);
         if (before == null || now - before >= WARNING_INTERVAL_NANOS) {
             lastWarningNanos.put(group, now);
-            LOG.warn("dead letters of the share group '{}' have to wait: {}", group, reason);
+            LOG.warn("Cannot write dead letters of share group '{}', will retry: {}", group, reason);
         }
     }
 }

@@ -147,7 +147,7 @@ final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
             done.accept(
                     new Rejected(
                             Reason.TOO_LARGE,
-                            "a batch of %d bytes, allowed until 'mainstay cluster finalize' ends the upgrade: %d"
+                            "Batch of %d bytes exceeds the limit that applies until 'mainstay cluster finalize' completes the upgrade: %d"
                                     .formatted(batch.remaining(), BatchRules.MAX_SMALL_BYTES)));
             return;
         }

@@ -33,6 +33,6 @@ final class ReadFailureLogger {
                 return;
             }
         }
-        LOG.error("partition {} of topic {} cannot be read", partition, topic.name(), cause);
+        LOG.error("Cannot read partition {} of topic '{}'", partition, topic.name(), cause);
     }
 }

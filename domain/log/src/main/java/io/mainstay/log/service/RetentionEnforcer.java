@@ -46,7 +46,7 @@ final class RetentionEnforcer {
                 try {
                     check(topic, i, marks);
                 } catch (RuntimeException e) {
-                    LOG.warn("topic {}: old records of partition {} stay", topic.name(), i, e);
+                    LOG.warn("Topic '{}': retention check of partition {} failed; its expired records are kept for now", topic.name(), i, e);
                 }
             }
             if (!marks.isEmpty()) {
@@ -76,7 +76,7 @@ final class RetentionEnforcer {
 
     private static void onTruncated(TopicView topic, AppendOutcome outcome) {
         if (!(outcome instanceof AppendOutcome.Stored)) {
-            LOG.debug("topic {}: old records are cut off later: {}", topic.name(), outcome);
+            LOG.debug("Topic '{}': deleting expired records failed and will be retried: {}", topic.name(), outcome);
         }
     }
 }

@@ -307,7 +307,7 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
                 .whenComplete(
                         (written, failure) -> {
                             if (failure != null) {
-                                LOG.error("dead letters of {} cannot be written", key, failure);
+                                LOG.error("Cannot write dead letters of {}", key, failure);
                             }
                             if (failure == null && written > 0) {
                                 onDeadLettersWritten(key, state, dead.subList(0, written));

@@ -62,10 +62,10 @@ record TopicStats(int topics, int partitions, long records, long bytes) {
         meters.gauge(Metric.of("mainstay.topics", ""), () -> of(topicStore).topics);
         meters.gauge(Metric.of("mainstay.topic.partitions", ""), () -> of(topicStore).partitions);
         meters.gauge(
-                Metric.of("mainstay.topic.records", "records that topics keep"),
+                Metric.of("mainstay.topic.records", "Records retained in topics"),
                 () -> of(topicStore).records);
         meters.gauge(
-                Metric.of("mainstay.topic.size", "of the records that topics keep").withUnit("bytes"),
+                Metric.of("mainstay.topic.size", "Size of the records retained in topics").withUnit("bytes"),
                 () -> of(topicStore).bytes);
     }
 }

@@ -294,7 +294,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             @Nullable TransactionalWrite transaction,
             boolean minInSync,
             Consumer<AppendOutcome> done) {
-        Check.present(producers, "the transaction log")
+        Check.present(producers, "The transaction store is not set")
                 .onArrival(topic.partitionId(partition), batch);
         Consumer<Consumer<AppendOutcome>> write =
                 then ->
@@ -319,7 +319,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             int partition,
             Consumer<Consumer<AppendOutcome>> write,
             Consumer<AppendOutcome> done) {
-        Check.present(guards.get(topic.raftGroups().get(partition)), "a hosted group")
+        Check.present(guards.get(topic.raftGroups().get(partition)), "The partition's raft group is not hosted on this node")
                 .append(topic, () -> replicas.inSyncReplicas(topic, partition).size(), write, done);
     }
 
@@ -329,7 +329,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             ByteBuffer batch,
             @Nullable TransactionalWrite transaction,
             Consumer<AppendOutcome> done) {
-        Check.present(producers, "the transaction log")
+        Check.present(producers, "The transaction store is not set")
                 .append(
                         topic.partitionId(partition),
                         batch,
@@ -410,8 +410,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     private static AppendOutcome.Rejected notLeaderRejection(TopicView topic, int partition) {
         return topic.hasPartition(partition)
-                ? new AppendOutcome.Rejected(Reason.NOT_LEADER, "another node leads the partition")
-                : new AppendOutcome.Rejected(Reason.NO_PARTITION, "there is no such partition");
+                ? new AppendOutcome.Rejected(Reason.NOT_LEADER, "This node is not the leader of the partition")
+                : new AppendOutcome.Rejected(Reason.NO_PARTITION, "The partition does not exist");
     }
 
     private void write(
@@ -542,7 +542,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         if (group == null) {
             done.accept(
                     new AppendOutcome.Rejected(
-                            Reason.NOT_LEADER, "another node leads the partition"));
+                            Reason.NOT_LEADER, "This node is not the leader of the partition"));
             return;
         }
         group.submit(

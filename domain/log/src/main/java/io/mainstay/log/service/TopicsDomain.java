@@ -139,9 +139,9 @@ public final class TopicsDomain implements Domain {
         service = topicStore;
         if (!topicStore.start(hosted.meta(), STARTUP_TIMEOUT)) {
             throw new IOException(
-                    "the partitions of topics were not ready within "
+                    "Topic partitions were not ready within "
                             + STARTUP_TIMEOUT.toSeconds()
-                            + " s: see the log");
+                            + " s; see the node's log");
         }
         GroupSettingStore settings = new GroupSettingService(hosted.meta(), groupSettings);
         context.services().register(GroupSettingStore.class, settings);

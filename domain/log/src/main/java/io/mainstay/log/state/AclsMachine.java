@@ -39,7 +39,7 @@ public final class AclsMachine extends SmallSnapshotMachine<AclCommand, String> 
         command.removed().forEach(next::remove);
         next.addAll(command.added());
         if (next.size() > AclStore.MAX_ACLS) {
-            return Applied.of("there may be %d ACLs at most".formatted(AclStore.MAX_ACLS));
+            return Applied.of("Too many ACLs (limit: %d)".formatted(AclStore.MAX_ACLS));
         }
         acls.clear();
         acls.addAll(next);

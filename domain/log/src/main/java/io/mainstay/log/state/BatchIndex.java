@@ -298,7 +298,7 @@ final class BatchIndex {
         }
         fullPublished = full.toArray(NONE);
         int last = (int) in.getLong();
-        Check.that(last >= 0 && last <= IndexBlock.MAX_BATCHES, "%d batches in a block", last);
+        Check.that(last >= 0 && last <= IndexBlock.MAX_BATCHES, "Invalid batch count in an index block: %d", last);
         long[] longs = longs(in, last);
         for (int i = 0; i < last; i++) {
             put(IndexBlock.location(longs, i));

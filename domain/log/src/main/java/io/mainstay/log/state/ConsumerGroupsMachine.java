@@ -72,7 +72,7 @@ public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCo
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        Check.that(version == SNAPSHOT_VERSION, "a snapshot of consumers, version %d", version);
+        Check.that(version == SNAPSHOT_VERSION, "Unsupported consumer groups snapshot version %d", version);
         tables.clear();
         FieldReader in = new FieldReader(section);
         while (in.hasMore()) {

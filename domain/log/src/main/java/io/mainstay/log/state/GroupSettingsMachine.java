@@ -60,7 +60,7 @@ public final class GroupSettingsMachine extends SmallSnapshotMachine<GroupSettin
         if (!settings.isEmpty()
                 && !groups.containsKey(command.group())
                 && groups.size() >= GroupSettingStore.MAX_GROUPS) {
-            return Applied.of("%d groups may have settings at most".formatted(GroupSettingStore.MAX_GROUPS));
+            return Applied.of("Too many groups with custom settings (limit: %d)".formatted(GroupSettingStore.MAX_GROUPS));
         }
         if (settings.isEmpty()) {
             groups.remove(command.group());

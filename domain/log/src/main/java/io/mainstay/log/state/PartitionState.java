@@ -155,7 +155,7 @@ final class PartitionState {
                 case GAP -> {
                     return new Rejected(
                             Reason.SEQUENCE_GAP,
-                            "producer %d sent record %d, which is not the next one"
+                            "Out-of-order sequence for producer %d: %d is not the next sequence number"
                                     .formatted(header.producerId(), header.sequence()));
                 }
                 case NEXT -> {
@@ -174,7 +174,7 @@ final class PartitionState {
     private static Rejected fenced(BatchHeader header, ProducerState producer) {
         return new Rejected(
                 Reason.PRODUCER_FENCED,
-                "producer %d is at epoch %d, the batch is of %d"
+                "Producer %d is fenced: its current epoch is %d, but the batch has epoch %d"
                         .formatted(header.producerId(), producer.epoch, header.producerEpoch()));
     }
 

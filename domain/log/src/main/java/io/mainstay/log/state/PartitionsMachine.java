@@ -160,7 +160,7 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
             case Truncate(long id, long from) -> {
                 PartitionState partition = partitions.get(id);
                 if (partition == null) {
-                    yield new Rejected(Reason.NO_PARTITION, "the partition does not exist");
+                    yield new Rejected(Reason.NO_PARTITION, "The partition does not exist");
                 }
                 partition.truncate(from);
                 changed.add(id);
@@ -177,7 +177,7 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
     private AppendOutcome append(long id, Function<PartitionState, AppendOutcome> append) {
         PartitionState partition = partitions.get(id);
         if (partition == null) {
-            return new Rejected(Reason.NO_PARTITION, "the partition does not exist");
+            return new Rejected(Reason.NO_PARTITION, "The partition does not exist");
         }
         changed.add(id);
         return append.apply(partition);
@@ -187,7 +187,7 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
             @Nullable PartitionState partition, Predicate<PartitionState> step) {
         return partition != null && step.test(partition)
                 ? DONE
-                : new Rejected(Reason.NO_PARTITION, "the compaction was given up");
+                : new Rejected(Reason.NO_PARTITION, "The compaction pass was aborted");
     }
 
     @Override
@@ -235,7 +235,7 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
     public void restore(int version, ByteBuffer section) {
         Check.that(
                 version >= 1 && version <= SNAPSHOT_VERSION,
-                "a snapshot of partitions, version %d",
+                "Unsupported partitions snapshot version %d",
                 version);
         changed.addAll(partitions.keySet());
         partitions.clear();

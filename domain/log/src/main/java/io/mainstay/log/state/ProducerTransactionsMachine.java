@@ -170,7 +170,7 @@ public final class ProducerTransactionsMachine implements StateMachine<ProducerT
     public void restore(int version, ByteBuffer section) {
         Check.that(
                 version >= FIRST_VERSION && version <= SNAPSHOT_VERSION,
-                "a snapshot of producers, version %d",
+                "Unsupported producer transactions snapshot version %d",
                 version);
         changed.addAll(producers.keySet());
         producers.clear();

@@ -45,7 +45,7 @@ public final class QuotasMachine extends SmallSnapshotMachine<QuotaCommand, Stri
         TreeMap<QuotaEntity, Map<QuotaKind, Double>> changed = new TreeMap<>(next.all());
         command.changes().forEach(change -> change(changed, change));
         if (changed.size() > QuotaStore.MAX_ENTITIES) {
-            return Applied.of("%d may have quotas at most".formatted(QuotaStore.MAX_ENTITIES));
+            return Applied.of("Too many users and client ids with quotas (limit: %d)".formatted(QuotaStore.MAX_ENTITIES));
         }
         next = new QuotaSet(changed);
         return Applied.of("");

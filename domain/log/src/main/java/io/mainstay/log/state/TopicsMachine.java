@@ -127,12 +127,12 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     }
 
     private static Rejected notFound(String name) {
-        return new Rejected(Reason.NOT_FOUND, "there is no topic '" + name + "'");
+        return new Rejected(Reason.NOT_FOUND, "Unknown topic '" + name + "'");
     }
 
     private TopicChangeOutcome create(UUID id, Create request, boolean legacy) {
         if (topics.containsKey(request.name())) {
-            return new Rejected(Reason.EXISTS, "the topic '" + request.name() + "' exists");
+            return new Rejected(Reason.EXISTS, "Topic '" + request.name() + "' already exists");
         }
         return put(
                 new TopicView(
@@ -168,7 +168,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
         if (partitions <= topic.partitions()) {
             return new Rejected(
                     Reason.BAD_PARTITIONS,
-                    "the topic '%s' has %d partitions; %d would not be more"
+                    "Topic '%s' already has %d partitions; the new count (%d) must be higher"
                             .formatted(name, topic.partitions(), partitions));
         }
         return put(
@@ -252,7 +252,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     public void restore(int version, ByteBuffer section) {
         Check.that(
                 version == LEGACY_SNAPSHOT || version == SNAPSHOT_VERSION,
-                "a snapshot of topics, version %d",
+                "Unsupported topics snapshot version %d",
                 version);
         FieldReader in = new FieldReader(section);
         topics.clear();

@@ -54,7 +54,7 @@ public final class DeadLetterRecords {
                 readEnd = Math.min(readEnd, read.next());
             }
         } catch (RuntimeException e) {
-            LOG.warn("dead letters of {} come without the records: they cannot be read", origin, e);
+            LOG.warn("Cannot read the original records of {}; their dead letters contain only headers", origin, e);
         }
         List<Entry> letters = new ArrayList<>();
         int left = maxBytes;

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseable {
 
     private static final String RESTRICTED_MESSAGE =
-            "ACLs are about the topic '%s': only Kafka's clients may use it";
+            "topic '%s' is internal or has ACLs, so only Kafka clients may use it";
 
     private final TopicStore topicStore;
     private final AclStore acls;
@@ -68,7 +68,7 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
 
     private String errorMessage(TopicView topic) {
         return topicStore.localOffsets(topic, 0) == null && topicStore.leadership(topic, 0) == null
-                ? "this node has no copy of topics: connect to one of the first three"
+                ? "this node has no topic replicas; connect to one of the first three nodes"
                 : "";
     }
 
@@ -143,7 +143,7 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
     public void read(String topic, int partition, long offset, int maxBytes, Consumer<ReadResult> done) {
         TopicView view = open(topic, partition);
         if (view == null) {
-            done.accept(new ReadResult(List.of(), offset, "the topic '%s' is gone".formatted(topic)));
+            done.accept(new ReadResult(List.of(), offset, "topic '%s' was deleted or is no longer accessible".formatted(topic)));
             return;
         }
         topicStore.readLocal(
@@ -180,7 +180,7 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
             }
             case ReadOutcome.OutOfRange(PartitionOffsets range) ->
                     new ReadResult(List.of(), Math.max(offset, range.start()), "");
-            case ReadOutcome.NoPartition _ -> new ReadResult(List.of(), offset, "the topic is gone");
+            case ReadOutcome.NoPartition _ -> new ReadResult(List.of(), offset, "the topic was deleted");
             case ReadOutcome.NotLeader _ -> new ReadResult(List.of(), offset, "");
             case ReadOutcome.Corrupt(String message) -> unreadable(offset, message);
         };

@@ -90,7 +90,7 @@ public final class FieldTableCodec {
         int length = source.getInt();
         if (length < 0 || length > source.remaining()) {
             throw new FieldTableException(
-                    "%s declares %s bytes, %s are there"
+                    "%s declares %s bytes, but only %s remain"
                             .formatted(what, Integer.toUnsignedLong(length), source.remaining()));
         }
         return length;
@@ -99,7 +99,7 @@ public final class FieldTableCodec {
     static void requireBytes(ByteBuffer source, int bytes, String what) throws FieldTableException {
         if (source.remaining() < bytes) {
             throw new FieldTableException(
-                    "%s needs %s bytes, %s are there".formatted(what, bytes, source.remaining()));
+                    "%s needs %s bytes, but only %s remain".formatted(what, bytes, source.remaining()));
         }
     }
 
@@ -112,7 +112,7 @@ public final class FieldTableCodec {
 
     static FieldTableException unknownType(byte type) {
         return new FieldTableException(
-                "unknown type of a field: 0x%02x, known: t b B s u I i l L f d D S x T F A V"
+                "unknown field type 0x%02x (allowed: t b B s u I i l L f d D S x T F A V)"
                         .formatted(type & 0xff));
     }
 }

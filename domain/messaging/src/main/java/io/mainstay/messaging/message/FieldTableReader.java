@@ -44,7 +44,7 @@ final class FieldTableReader {
     }
 
     private static Object readValue(ByteBuffer source, int level) throws FieldTableException {
-        requireBytes(source, 1, "the type of a field");
+        requireBytes(source, 1, "a field type");
         byte type = source.get();
         return switch (type) {
             case 't' -> requireValueBytes(source, 1).get() != 0;
@@ -84,7 +84,7 @@ final class FieldTableReader {
     }
 
     private static ByteBuffer requireValueBytes(ByteBuffer source, int bytes) throws FieldTableException {
-        requireBytes(source, bytes, "a value of a field");
+        requireBytes(source, bytes, "a field value");
         return source;
     }
 

@@ -36,7 +36,7 @@ final class FieldTableValidator {
     }
 
     private static void validateValue(ByteBuffer source, int level) throws FieldTableException {
-        requireBytes(source, 1, "the type of a field");
+        requireBytes(source, 1, "a field type");
         byte type = source.get();
         switch (type) {
             case 't', 'b', 'B' -> skip(source, 1);
@@ -58,7 +58,7 @@ final class FieldTableValidator {
     }
 
     private static void skip(ByteBuffer source, int bytes) throws FieldTableException {
-        requireBytes(source, bytes, "a value of a field");
+        requireBytes(source, bytes, "a field value");
         source.position(source.position() + bytes);
     }
 }

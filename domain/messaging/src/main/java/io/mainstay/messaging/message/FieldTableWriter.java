@@ -69,7 +69,7 @@ final class FieldTableWriter {
         BigInteger unscaled = value.unscaledValue();
         if (value.scale() < 0 || value.scale() > 255 || unscaled.bitLength() > 31) {
             throw new IllegalArgumentException(
-                    "a decimal of a field table has 32 bits and a scale of 0 to 255, this has scale "
+                    "a field table decimal must fit in 32 bits and have a scale of 0 to 255; this one has scale "
                             + value.scale());
         }
         writeType('D').writeOctet(value.scale());

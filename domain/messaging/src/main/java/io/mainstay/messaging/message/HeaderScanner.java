@@ -85,7 +85,7 @@ public final class HeaderScanner {
             case 'V' -> {}
             default ->
                     throw new IllegalStateException(
-                            "headers were checked and have the type " + (char) type);
+                            "Validated headers contain the unknown field type " + (char) type);
         }
     }
 

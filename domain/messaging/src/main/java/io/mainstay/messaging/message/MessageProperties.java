@@ -45,7 +45,7 @@ public final class MessageProperties {
     public static MessageProperties of(ByteBuffer bytes) throws FieldTableException {
         ByteBuffer slice = bytes.slice();
         ByteBuffer source = slice.duplicate();
-        FieldTableCodec.requireBytes(source, 2, "property flags");
+        FieldTableCodec.requireBytes(source, 2, "the property flags field");
         int flags = source.getShort() & 0xffff;
         if ((flags & 0b11) != 0) {
             throw new FieldTableException("unknown property flags: 0x%04x".formatted(flags));
@@ -61,7 +61,7 @@ public final class MessageProperties {
         starts[all.length] = source.position();
         if (source.hasRemaining()) {
             throw new FieldTableException(
-                    source.remaining() + " bytes are left over behind the properties");
+                    source.remaining() + " unexpected bytes after the properties");
         }
         return new MessageProperties(slice, starts);
     }
@@ -89,7 +89,7 @@ public final class MessageProperties {
         try {
             return ofStored(bytes).withoutBcc().bytes();
         } catch (FieldTableException e) {
-            throw new IllegalStateException("properties were checked and cannot be read", e);
+            throw new IllegalStateException("Cannot decode message properties that were already validated", e);
         }
     }
 
@@ -172,7 +172,7 @@ public final class MessageProperties {
         try {
             return FieldTableCodec.decode(bytes.duplicate().position(start(Property.HEADERS)));
         } catch (FieldTableException malformed) {
-            throw new IllegalStateException("the headers were checked and cannot be read", malformed);
+            throw new IllegalStateException("Cannot decode message headers that were already validated", malformed);
         }
     }
 

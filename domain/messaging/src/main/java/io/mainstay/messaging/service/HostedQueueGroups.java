@@ -44,7 +44,7 @@ final class HostedQueueGroups {
     }
 
     HostedQueueGroup get(int group) {
-        return Check.present(find(group), "raft group %d has no member on this node", group);
+        return Check.present(find(group), "Raft group %d has no replica on this node", group);
     }
 
     Collection<HostedQueueGroup> all() {

@@ -42,7 +42,7 @@ public final class MessagingDomain implements Domain {
                     "ms",
                     0,
                     Integer.MAX_VALUE,
-                    "How long a consumer may keep a delivery unsettled before its channel is closed with 406, where queue and policy say nothing; 0 is for ever.");
+                    "Time within which a consumer must ack a delivery before its channel is closed with 406, unless the queue or a policy sets its own; 0 disables the timeout.");
 
     private static final Setting LEADER_TIMEOUT =
             Setting.number(
@@ -51,7 +51,7 @@ public final class MessagingDomain implements Domain {
                     "ms",
                     1,
                     Integer.MAX_VALUE,
-                    "In a cluster: how long publishes and other calls wait for a queue whose node, or whose majority of nodes, cannot be reached, before they are refused.");
+                    "Time that publishes and other operations wait in a cluster before they are rejected, when a queue's node or a majority of its replicas is unreachable.");
 
     private final DomainContext context;
     private final TopologyMachine topology;
@@ -138,7 +138,7 @@ public final class MessagingDomain implements Domain {
         context.services().find(PeerCalls.class).ifPresent(calls -> connectToPeers(calls, groups.nodeId()));
         if (!messaging.start(groups, service, topology::addWatcher, STARTUP_TIMEOUT)) {
             throw new IOException(
-                    "the queues were not ready within " + STARTUP_TIMEOUT.toSeconds() + " s: see the log");
+                    "Queues were not ready within " + STARTUP_TIMEOUT.toSeconds() + " s; check the server log");
         }
         NodeServices services = context.services();
         services.find(PeerRpc.class).ifPresent(messaging::startClusterSync);

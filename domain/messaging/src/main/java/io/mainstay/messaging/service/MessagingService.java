@@ -304,7 +304,7 @@ public final class MessagingService
             FileBlockStore.deleteAll(platform.disk(), group);
         } catch (IOException e) {
             LOG.warn(
-                    "queue indexes of a raft group that has left this node could not be deleted",
+                    "Failed to delete the queue index files of a raft group that was removed from this node",
                     e);
         }
     }
@@ -397,7 +397,7 @@ public final class MessagingService
 
     @Override
     public Topology topology() {
-        return Check.present(topology, "messaging is asked before its start");
+        return Check.present(topology, "Messaging has not been started");
     }
 
     @Override
@@ -524,7 +524,7 @@ public final class MessagingService
                 outcome -> {
                     if (!(outcome instanceof TopologyOutcome.Done)) {
                         LOG.warn(
-                                "queue '{}' in vhost '{}' was to be deleted by itself and is not:"
+                                "Failed to automatically delete queue '{}' in vhost '{}':"
                                         + " {}",
                                 view.name(),
                                 view.vhost(),
@@ -543,7 +543,7 @@ public final class MessagingService
 
     @Override
     public void executeRead(Runnable work) {
-        Check.present(readers, "messaging is asked before its start").submit(work);
+        Check.present(readers, "Messaging has not been started").submit(work);
     }
 
     @Override

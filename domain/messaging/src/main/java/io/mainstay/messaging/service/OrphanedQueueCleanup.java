@@ -55,7 +55,7 @@ final class OrphanedQueueCleanup {
     private void onDeleteOutcome(QueueView queue, TopologyOutcome outcome) {
         if (outcome instanceof TopologyOutcome.Done) {
             LOG.warn(
-                    "queue '{}' in vhost '{}' is gone with its node, which had its only copy",
+                    "Deleted queue '{}' in vhost '{}': its only replica was on a node that was removed from the cluster",
                     queue.name(),
                     queue.vhost());
         } else {

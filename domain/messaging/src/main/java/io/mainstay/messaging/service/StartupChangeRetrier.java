@@ -40,7 +40,7 @@ final class StartupChangeRetrier {
             try {
                 outcome = change.get().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             } catch (ExecutionException | TimeoutException e) {
-                throw new IOException("messaging could not begin: " + e, e);
+                throw new IOException("Messaging failed to start: " + e, e);
             }
             if (outcome instanceof TopologyOutcome.Done) {
                 return;
@@ -50,7 +50,7 @@ final class StartupChangeRetrier {
                 deadline = clock.nanoTime() + timeout.toNanos();
             }
             if (!isRetriable(outcome) || !waitingForPeers && clock.nanoTime() - deadline >= 0) {
-                throw new IOException("messaging could not begin: " + outcome);
+                throw new IOException("Messaging failed to start: " + outcome);
             }
             TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF_MS);
         }

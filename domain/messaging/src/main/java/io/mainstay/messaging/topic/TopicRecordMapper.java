@@ -144,7 +144,7 @@ final class TopicRecordMapper {
             return MessageProperties.ofStored(stored);
         } catch (FieldTableException impossible) {
             throw new IllegalStateException(
-                    "properties were checked when they were published", impossible);
+                    "Cannot decode message properties that were validated on publish", impossible);
         }
     }
 

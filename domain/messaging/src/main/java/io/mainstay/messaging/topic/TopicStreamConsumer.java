@@ -78,12 +78,12 @@ final class TopicStreamConsumer implements QueueConsumer {
         } else if (partitions > 1 && source.partition() == TopicBackedStream.ALL_PARTITIONS) {
             reject(
                     Reason.PRECONDITION_FAILED,
-                    "the topic '%1$s' has %2$d partitions: read the streams '%1$s-0' to '%1$s-%3$d'"
+                    "topic '%1$s' has %2$d partitions: read the streams '%1$s-0' to '%1$s-%3$d'"
                             .formatted(source.topic(), partitions, partitions - 1));
         } else if (offsets == null) {
             reject(
                     Reason.NOT_FOUND,
-                    "the topic '%s' has no partition %d".formatted(source.topic(), partition));
+                    "topic '%s' has no partition %d".formatted(source.topic(), partition));
         } else {
             start(spec.offset(), offsets);
         }
@@ -173,7 +173,7 @@ final class TopicStreamConsumer implements QueueConsumer {
         }
         Offsets current = topics.offsets(source.topic(), partition);
         if (current == null) {
-            cancelByServer("the topic '%s' was deleted".formatted(source.topic()));
+            cancelByServer("topic '%s' was deleted".formatted(source.topic()));
         } else if (fetchOffset < current.committedEnd()) {
             reading = true;
             topics.read(
@@ -257,7 +257,7 @@ final class TopicStreamConsumer implements QueueConsumer {
             try {
                 handle.close();
             } catch (Exception e) {
-                throw new IllegalStateException("a watch cannot be ended", e);
+                throw new IllegalStateException("Failed to close the watch on a topic partition", e);
             }
         }
     }

@@ -93,12 +93,12 @@ class MessagePropertiesTest {
 
     @Test
     void malformedPropertiesAreRejected() {
-        assertRejected("80", "property flags needs 2 bytes");
+        assertRejected("80", "the property flags field needs 2 bytes");
         assertRejected("8000", "the length of a short string");
-        assertRejected("8000" + "05" + "61", "content_type needs 5 bytes, 1 are there");
+        assertRejected("8000" + "05" + "61", "content_type needs 5 bytes, but only 1 remain");
         assertRejected("2000" + "00000009", "a field table declares 9 bytes");
         assertRejected("0040" + "0000", "timestamp needs 8 bytes");
-        assertRejected("0000" + "00", "1 bytes are left over");
+        assertRejected("0000" + "00", "1 unexpected bytes after the properties");
         assertRejected("0001", "unknown property flags: 0x0001");
     }
 

@@ -67,7 +67,7 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
         error =
                 error != null
                         ? error
-                        : validateRange("owner's time stamp", r.ownerStampMs(), 0, Long.MAX_VALUE);
+                        : validateRange("owner's timestamp", r.ownerStampMs(), 0, Long.MAX_VALUE);
         error = error != null ? error : validate("labels", r.labels());
         error = error != null ? error : validate("metadata", r.metadata());
         return error != null ? error : validate("attributes", r.attributes());
@@ -88,19 +88,19 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
     /// As [#validate(Registration)], for a map that goes by `field`.
     public static @Nullable String validate(String field, SortedMap<String, String> entries) {
         if (entries.size() > MAX_METADATA_KEYS) {
-            return "The %s have %d keys; at most %d are allowed."
+            return "Too many keys in the %s: %d; at most %d are allowed."
                     .formatted(field, entries.size(), MAX_METADATA_KEYS);
         }
         long bytes = 0;
         for (Map.Entry<String, String> entry : entries.entrySet()) {
             if (hasControlChar(entry.getKey())) {
-                return "A key of the %s holds a control character.".formatted(field);
+                return "A key in the %s contains a control character.".formatted(field);
             }
             bytes += utf8Bytes(entry.getKey()) + utf8Bytes(entry.getValue());
         }
         return bytes <= MAX_METADATA_BYTES
                 ? null
-                : "The %s have %d bytes; at most %d are allowed."
+                : "The size of the %s is %d bytes; at most %d are allowed."
                         .formatted(field, bytes, MAX_METADATA_BYTES);
     }
 
@@ -146,7 +146,7 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
             return "The %s has %d characters; at most %d are allowed."
                     .formatted(field, value.length(), maxChars);
         }
-        return hasControlChar(value) ? "The %s holds a control character.".formatted(field) : null;
+        return hasControlChar(value) ? "The %s contains a control character.".formatted(field) : null;
     }
 
     private static boolean hasControlChar(String value) {
@@ -161,6 +161,6 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
     private static @Nullable String validateRange(String field, long value, long min, long max) {
         return value >= min && value <= max
                 ? null
-                : "The %s is %d; allowed are %d to %d.".formatted(field, value, min, max);
+                : "The %s is %d; the allowed range is %d to %d.".formatted(field, value, min, max);
     }
 }

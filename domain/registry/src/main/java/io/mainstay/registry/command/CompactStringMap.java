@@ -133,7 +133,7 @@ final class CompactStringMap extends AbstractMap<String, String> implements Sort
 
     private String key(int index) {
         if (keysAndValues.length == 0) {
-            throw new NoSuchElementException("the map is empty");
+            throw new NoSuchElementException("The map is empty");
         }
         return keysAndValues[index];
     }

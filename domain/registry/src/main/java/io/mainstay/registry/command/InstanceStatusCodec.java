@@ -23,7 +23,7 @@ final class InstanceStatusCodec {
                 return status;
             }
         }
-        Check.that(false, "no instance status has the number %d", number);
+        Check.that(false, "Unknown instance status number %d", number);
         throw new AssertionError();
     }
 }

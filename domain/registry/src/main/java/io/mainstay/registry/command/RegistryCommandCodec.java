@@ -61,7 +61,7 @@ public final class RegistryCommandCodec {
     }
 
     public static RegistryCommand decode(int version, ByteBuffer bytes, StringPool stringPool) {
-        Check.that(version == VERSION, "registry command of version %d", version);
+        Check.that(version == VERSION, "Unsupported registry command version %d", version);
         RegistryFieldReader in = new RegistryFieldReader(bytes, stringPool);
         int kind = (int) in.number();
         RegistryCommand command =
@@ -74,9 +74,9 @@ public final class RegistryCommandCodec {
                     case PUT_METADATA -> new PutMetadata(in.key(), in.map());
                     case OVERRIDE_WEIGHT -> new OverrideWeight(in.key(), (int) in.number() - 1);
                     case ENABLE_PROTECTION -> new EnableProtection(in.flag());
-                    default -> throw new Check.InvariantViolation("registry command " + kind);
+                    default -> throw new Check.InvariantViolation("Unknown registry command kind " + kind);
                 };
-        Check.that(!in.hasMore(), "bytes behind registry command %d", kind);
+        Check.that(!in.hasMore(), "Trailing bytes after registry command of kind %d", kind);
         return command;
     }
 

@@ -346,7 +346,7 @@ public final class EvictionDecider {
     private Scope scope(ServiceName name, ProtectionAlarm alarm, int expected, int missing) {
         String explanation =
                 alarm.isTripped()
-                        ? "%d of %d instances of %s fell silent together, so evictions are held until under %d %% are silent for %d s, a probe is refused, or %d s have passed."
+                        ? "%d of %d instances of %s stopped sending heartbeats at the same time. Evictions are suspended until less than %d %% are missing for %d s, a probe connection is refused, or %d s have passed."
                                 .formatted(
                                         alarm.peakMissing(),
                                         alarm.expectedAtPeak(),

@@ -87,7 +87,7 @@ public final class EvictionLogAggregator {
                 (name, scope) -> {
                     if (!suspended.containsKey(name)) {
                         newlySuspended.add(
-                                "%s (%d of %d silent)"
+                                "%s (%d of %d missing)"
                                         .formatted(displayName(name), scope.missing(), scope.expected()));
                     }
                 });
@@ -95,7 +95,7 @@ public final class EvictionLogAggregator {
                 (name, scope) -> {
                     if (!tripped.containsKey(name)) {
                         resumed.add(
-                                "%s (after %d s, %d of %d were silent)"
+                                "%s (after %d s, %d of %d were missing)"
                                         .formatted(
                                                 displayName(name),
                                                 (now - scope.trippedAt()) / (1_000 * NANOS),
@@ -118,14 +118,14 @@ public final class EvictionLogAggregator {
             lines.add(
                     new Line(
                             true,
-                            "Nothing is heard from %s while other hosts are: what was registered there is taken for dead"
+                            "No heartbeats from %s while other hosts are still sending; the instances there are considered dead"
                                     .formatted(abbreviate(deadHosts))));
         }
         if (!lostNodes.isEmpty()) {
             lines.add(
                     new Line(
                             true,
-                            "Nothing is heard from %s: instances that beat there get a whole lease"
+                            "Lost contact with %s; restarting the leases of instances that sent their heartbeats there"
                                     .formatted(
                                             String.join(
                                                     ", ",
@@ -137,27 +137,27 @@ public final class EvictionLogAggregator {
             lines.add(
                     new Line(
                             true,
-                            "Evictions are held, as too many instances fell silent together: "
+                            "Evictions suspended because too many instances stopped sending heartbeats at the same time: "
                                     + abbreviate(newlySuspended)));
         }
         if (!resumed.isEmpty()) {
-            lines.add(new Line(true, "Evictions are held no more: " + abbreviate(resumed)));
+            lines.add(new Line(true, "Evictions resumed: " + abbreviate(resumed)));
         }
         if (failures > 0) {
             lines.add(
                     new Line(
                             true,
-                            "%d evictions did not happen and are tried again: %s"
+                            "%d evictions failed and will be retried: %s"
                                     .formatted(failures, lastFailure)));
         }
         int count = evicted.values().stream().mapToInt(Integer::intValue).sum();
         if (count == 1) {
-            lines.add(new Line(false, "The lease of " + lastEvicted + " ended; it is evicted"));
+            lines.add(new Line(false, "Lease of " + lastEvicted + " expired; evicting the instance"));
         } else if (count > 1) {
             lines.add(
                     new Line(
                             false,
-                            "%d leases ended; evicted are instances of %s"
+                            "%d leases expired; evicting instances of %s"
                                     .formatted(
                                             count,
                                             abbreviate(

@@ -33,8 +33,8 @@ public final class LeaseSlot {
     static {
         try {
             MethodHandles.Lookup lookup = MethodHandles.lookup();
-            LAST_HEARTBEAT = lookup.findVarHandle(LeaseSlot.class, "lastBeat", long.class);
-            HEARTBEATS = lookup.findVarHandle(LeaseSlot.class, "beats", long.class);
+            LAST_HEARTBEAT = lookup.findVarHandle(LeaseSlot.class, "lastHeartbeat", long.class);
+            HEARTBEATS = lookup.findVarHandle(LeaseSlot.class, "heartbeats", long.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }

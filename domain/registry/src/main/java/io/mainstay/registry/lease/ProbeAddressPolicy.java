@@ -74,7 +74,7 @@ public record ProbeAddressPolicy(List<Network> allowedNetworks, Predicate<InetAd
             throw new IllegalArgumentException(
                     "'"
                             + text
-                            + "' is no network; allowed: 10.1.0.0/16, fd00::/8 or an IP address");
+                            + "' is not a valid network; allowed: CIDR notation such as 10.1.0.0/16 or fd00::/8, or an IP address");
         }
 
         boolean contains(InetAddress other) {

@@ -107,7 +107,7 @@ public final class PushSubscription implements AutoCloseable {
             revision = delta.toRevision();
             onPushed(current);
         } catch (RuntimeException e) {
-            LOG.warn("{} could not be told of {}; it is not told any more", clientName, name(), e);
+            LOG.warn("Push to {} for service {} failed; closing the subscription", clientName, name(), e);
             close();
         }
     }

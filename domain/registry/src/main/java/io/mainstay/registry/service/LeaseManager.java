@@ -125,7 +125,7 @@ final class LeaseManager {
         if (currentExchange == null || currentExchange.isSingleNode()) {
             evictEnded(end);
         } else if (isLocalSession && mayBeStale(key)) {
-            LOG.debug("The session of {} ended just after a silence; its lease decides", key);
+            LOG.debug("Session of {} ended right after a heartbeat gap; leaving the eviction to lease expiry", key);
         } else if (isLeader(ServiceName.of(key))) {
             events.add(() -> pendingEvictions.add(end));
         } else if (isLocalSession) {
@@ -274,7 +274,7 @@ final class LeaseManager {
     }
 
     private void publishStatus(EvictionDecider.Decision decision, long now) {
-        Check.that(!decision.scopes().isEmpty(), "no scope over all");
+        Check.that(!decision.scopes().isEmpty(), "The eviction decision has no global scope");
         List<ProtectionView.Scope> scopes = new ArrayList<>();
         for (EvictionDecider.Scope scope : decision.scopes()) {
             long sinceMs =

@@ -122,7 +122,7 @@ final class ProvisionalRegistrar {
             case REDIRECT ->
                     done.accept(
                             unavailable(
-                                    "This node is cut off from the others: ask another one. Who comes again is taken provisionally."));
+                                    "This node is isolated from the cluster; try another node. A retry on this node is accepted provisionally."));
             case ACCEPT_PROVISIONALLY -> accept(groups.group(group), overlay, registration, done);
         }
         return true;
@@ -146,13 +146,13 @@ final class ProvisionalRegistrar {
                             InstanceTransitions.register(before, registration, overlay.nextOffset(), timeMs),
                             timeMs);
                     LOG.info(
-                            "{} is taken provisionally: raft group {} has no leader",
+                            "Registered {} provisionally: raft group {} has no leader",
                             key,
                             group.name());
                     done.accept(
                             new ChangeOutcome.Done(visibleView.apply(ServiceName.of(key)).revision()));
                 },
-                () -> done.accept(unavailable("This node takes no registrations at the moment.")));
+                () -> done.accept(unavailable("This node cannot accept registrations at the moment.")));
     }
 
     /// True if the instance was here only, and is no more; then `done` is told.
@@ -226,7 +226,7 @@ final class ProvisionalRegistrar {
                                     || outcome instanceof Rejected refused
                                             && refused.reason() == Reason.UNAVAILABLE;
                     if (!retry) {
-                        LOG.info("{} was taken provisionally; the registry has it now", key);
+                        LOG.info("Provisional registration of {} was handed over to the cluster", key);
                         remove(group, key, () -> {});
                     }
                 });

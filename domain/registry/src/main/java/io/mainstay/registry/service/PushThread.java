@@ -39,7 +39,7 @@ final class PushThread implements AutoCloseable {
             } catch (RuntimeException e) {
                 // A subscriber's failure ends its subscription; whatever else comes here must not
                 // end the pushes of all.
-                LOG.error("A turn of pushes failed; the next one goes on", e);
+                LOG.error("Push iteration failed; continuing with the next one", e);
                 waitNanos = 0;
             }
             if (!awake.get() && waitNanos > 0) {

@@ -20,14 +20,14 @@ final class RegistryMetrics {
     static void register(RegistryService registry, MetricRegistry meters) {
         for (ServiceInstanceStatus status : ServiceInstanceStatus.values()) {
             meters.gauge(
-                    Metric.of("mainstay.registry.instances", "").withLabel("status", status.name()),
+                    Metric.of("mainstay.registry.instances", "Registered instances by status").withLabel("status", status.name()),
                     () -> count(registry, status));
         }
-        meters.counter(Metric.of("mainstay.registry.beats", ""), () -> registry.totals().heartbeats());
+        meters.counter(Metric.of("mainstay.registry.beats", "Heartbeats that renewed a lease"), () -> registry.totals().heartbeats());
         meters.counter(
-                Metric.of("mainstay.registry.changes", ""), () -> registry.totals().changes());
+                Metric.of("mainstay.registry.changes", "Instances added, changed or removed"), () -> registry.totals().changes());
         meters.gauge(
-                Metric.of("mainstay.registry.protected", "scopes whose evictions are held"),
+                Metric.of("mainstay.registry.protected", "Protection scopes (services or the whole registry) with suspended evictions"),
                 () -> protectedScopes(registry));
         registerPushMetrics(registry.pushEngine(), meters);
     }
@@ -36,30 +36,30 @@ final class RegistryMetrics {
         meters.gauge(
                 Metric.of(
                         "mainstay.push.subscriptions",
-                        "services that streaming clients subscribe to, for each client"),
+                        "Service subscriptions of streaming clients"),
                 () -> push.totals().subscriptions());
         meters.gauge(
                 Metric.of(
                         "mainstay.push.behind",
-                        "subscriptions that have not been told what there is"),
+                        "Subscriptions that have not been sent the current revision"),
                 () -> push.totals().behind());
         meters.gauge(
-                Metric.of("mainstay.push.lag", "how long the one that is behind for longest is so")
+                Metric.of("mainstay.push.lag", "Lag of the slowest subscriber")
                         .withUnit("seconds"),
                 () -> push.totals().lagNanos() / 1e9);
-        meters.counter(Metric.of("mainstay.push.updates", ""), () -> push.totals().pushes());
+        meters.counter(Metric.of("mainstay.push.updates", "Updates sent to subscribers"), () -> push.totals().pushes());
         meters.counter(
-                Metric.of("mainstay.push.full", "updates that said everything"),
+                Metric.of("mainstay.push.full", "Full updates sent"),
                 () -> push.totals().full());
         meters.counter(
                 Metric.of(
                         "mainstay.push.merged",
-                        "updates that covered more than one round of pushes"),
+                        "Updates that merged more than one push round"),
                 () -> push.totals().merged());
         meters.counter(
-                Metric.of("mainstay.push.sent", "").withUnit("bytes"), () -> push.totals().bytes());
+                Metric.of("mainstay.push.sent", "Size of the updates sent to subscribers").withUnit("bytes"), () -> push.totals().bytes());
         meters.counter(
-                Metric.of("mainstay.push.waits", "how often a subscriber could not take an update"),
+                Metric.of("mainstay.push.waits", "Pushes deferred because the subscriber was not ready"),
                 () -> push.totals().waits());
     }
 

@@ -198,7 +198,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                                 groups.group(groups.groupOf(name.namespace(), name.service()))
                                         .status()
                                         .leader());
-        Check.that(batchers.isEmpty(), "the registry is started once");
+        Check.that(batchers.isEmpty(), "The registry is already started");
         Map<Integer, CommandBatcher<ChangeOutcome>> created = new HashMap<>();
         for (RaftGroup group : groups.all()) {
             created.put(
@@ -256,7 +256,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
             done.accept(
                     new Rejected(
                             Reason.LIMIT,
-                            "There are %d instances already; at most %d are allowed."
+                            "Registration rejected: the registry has %d instances, and registry.max-instances is %d."
                                     .formatted(table.size(), max)));
             return;
         }
@@ -278,12 +278,12 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     private void registerInNewNamespace(InstanceRegistration registration, Consumer<ChangeOutcome> done) {
         String namespace = registration.key().namespace();
         if (!NamespaceName.isValid(namespace)) {
-            done.accept(new Rejected(Reason.INVALID, "A namespace has " + NamespaceName.RULE + "."));
+            done.accept(new Rejected(Reason.INVALID, "A namespace must have " + NamespaceName.RULE + "."));
         } else if (!namespaceLimiter.tryAcquire(namespace, views::usedNamespaces)) {
             done.accept(
                     new Rejected(
                             Reason.LIMIT,
-                            "There are %d namespaces besides default, the most there may be."
+                            "Registration rejected: the limit of %d namespaces besides 'default' is reached."
                                     .formatted(config.limits().maxNamespaces())));
         } else {
             submit(
@@ -355,7 +355,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                                         ? new ChangeOutcome.Done(revisionOf(namespace, service))
                                         : new Rejected(
                                                 Reason.UNAVAILABLE,
-                                                "The node that watches over this service does not answer; try again.")));
+                                                "The leader for this service did not respond; try again.")));
     }
 
     private long revisionOf(String namespace, String service) {

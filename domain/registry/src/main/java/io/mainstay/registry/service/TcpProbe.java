@@ -34,7 +34,7 @@ record TcpProbe(Threads threads, ProbeAddressPolicy policy) implements InstanceP
         if (target.isPresent()) {
             threads.startVirtual("probe", () -> done.accept(connect(target.get(), port)));
         } else {
-            LOG.debug("{} is not asked: its beats come from {}", address, from);
+            LOG.debug("Not probing {}: its heartbeats come from {}", address, from);
             done.accept(ProbeResult.INCONCLUSIVE);
         }
     }
@@ -65,7 +65,7 @@ record TcpProbe(Threads threads, ProbeAddressPolicy policy) implements InstanceP
         } catch (ConnectException refused) {
             return ProbeResult.REFUSED;
         } catch (IOException | IllegalArgumentException failure) {
-            LOG.debug("probe of {}:{}", host, port, failure);
+            LOG.debug("Probe of {}:{} failed", host, port, failure);
             return ProbeResult.INCONCLUSIVE;
         }
     }

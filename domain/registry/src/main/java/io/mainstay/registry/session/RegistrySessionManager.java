@@ -100,7 +100,7 @@ public final class RegistrySessionManager {
         for (RegistrySession session : disconnected) {
             if (session.endIfGraceExpired(now)) {
                 LOG.info(
-                        "Client {} did not come back; its instances are evicted",
+                        "Client {} did not reconnect within its grace period; evicting its instances",
                         session.clientId());
             }
         }

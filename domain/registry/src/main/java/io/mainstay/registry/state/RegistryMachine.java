@@ -110,7 +110,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
         if (before.registration() > registration) {
             return new Rejected(
                     Reason.STALE,
-                    "%s was registered again at offset %d; the eviction meant the registration at %d."
+                    "Eviction rejected: %s registered again at offset %d, after the registration to evict (offset %d)."
                             .formatted(key, before.registration(), registration));
         }
         return remove(before, offset, timeMs);

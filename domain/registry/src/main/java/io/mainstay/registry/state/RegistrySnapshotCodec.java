@@ -55,7 +55,7 @@ final class RegistrySnapshotCodec {
             ByteBuffer section,
             StringPool stringPool,
             SortedMap<ServiceName, RegisteredService> services) {
-        Check.that(version == VERSION, "registry snapshot of version %d", version);
+        Check.that(version == VERSION, "Unsupported registry snapshot version %d", version);
         RegistryFieldReader in = new RegistryFieldReader(section, stringPool);
         boolean protectionEnabled = in.flag();
         while (in.hasMore()) {

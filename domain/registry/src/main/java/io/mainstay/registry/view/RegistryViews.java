@@ -66,7 +66,7 @@ public final class RegistryViews implements AppliedChanges.Sink {
             String namespace, List<ServiceInstancesView> changed, List<AppliedChanges.Entry> changes) {
         // Who prunes may have dropped the namespace since it was looked up; then there is another.
         while (!publisherOf(namespace).apply(changed, changes)) {
-            LOG.debug("{} was dropped and comes back", namespace);
+            LOG.debug("Namespace {} was dropped concurrently; recreating it", namespace);
         }
     }
 

@@ -187,10 +187,10 @@ class EvictionDeciderTest {
         keys("A").subList(0, 9).forEach(this::kill);
         run(3_300);
         assertThat(evictedAt).hasSize(9);
-        assertThat(log).anyMatch(line -> line.contains("held") && line.contains("of 10 silent"));
+        assertThat(log).anyMatch(line -> line.contains("suspended") && line.contains("of 10 missing"));
         run(20_000);
         assertThat(evictedAt).hasSize(9);
-        assertThat(log).anyMatch(line -> line.contains("held no more"));
+        assertThat(log).anyMatch(line -> line.contains("Evictions resumed"));
     }
 
     @Test

@@ -60,12 +60,12 @@ final class LeaseFaultSimulation {
             if (evicted != client.isDead) {
                 violations.add(
                         evicted
-                                ? "%s lives and was evicted at %d, its last beat was at %d"
+                                ? "%s is alive but was evicted at %d; its last heartbeat was at %d"
                                         .formatted(
                                                 client.key,
                                                 cluster.evictedAt.get(client.key),
                                                 client.lastHeartbeat)
-                                : client.key + " is dead and stays");
+                                : client.key + " is dead but was not evicted");
             }
         }
         return violations.isEmpty() ? violations : Stream.of(violations, history).flatMap(List::stream).toList();
@@ -80,15 +80,15 @@ final class LeaseFaultSimulation {
         switch (random.nextInt(6)) {
             case 0 -> {
                 int ms = random.nextInt(800);
-                trace("every way takes %d ms", ms);
+                trace("all links have a latency of %d ms", ms);
                 cluster.link.delay(ms);
             }
             case 1 -> {
-                trace("node %d does not reach %d", node, next);
+                trace("node %d cannot reach %d", node, next);
                 cluster.link.partition(node, next);
             }
             case 2 -> {
-                trace("node %d stands still", node);
+                trace("node %d stalls", node);
                 cluster.setStalled(node, true);
             }
             case 3 -> {

@@ -110,7 +110,7 @@ class RegistryServiceTest {
         assertThat(register(new InstanceKey("../x", "A", "a"), LONG))
                 .isInstanceOfSatisfying(
                         ChangeOutcome.Rejected.class,
-                        refused -> assertThat(refused.message()).contains("A namespace has 1 to 64"));
+                        refused -> assertThat(refused.message()).contains("A namespace must have 1 to 64"));
         int max = RegistryConfig.DEFAULT.limits().maxNamespaces();
         List<CompletableFuture<ChangeOutcome>> together = new ArrayList<>();
         for (int i = 0; i < max + 20; i++) {

@@ -128,7 +128,7 @@ public interface GlobalTransactionCoordinator {
 
     /// Calls `done` when the transaction has ended or is held up by a call without a result, at the
     /// latest after `limit`, with what it is then; empty if it is not there.
-    void await(String gid, Duration limit, Consumer<Optional<GlobalTransaction>> done);
+    void await(String gid, Duration timeout, Consumer<Optional<GlobalTransaction>> done);
 
     /// A place in the list of all transactions, which is in the order of creation, then of gids.
     record Position(long createdMs, String gid) {

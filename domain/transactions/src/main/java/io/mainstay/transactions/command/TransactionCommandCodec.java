@@ -158,7 +158,7 @@ public final class TransactionCommandCodec {
                                     in.text(),
                                     in.text()));
             case PURGE -> new Purge((int) in.number(), in.number());
-            default -> throw new Check.InvariantViolation("no transaction command is a " + kind);
+            default -> throw new Check.InvariantViolation("Unknown transaction command type " + kind);
         };
     }
 }

@@ -30,7 +30,7 @@ public final class TransactionReader extends FieldReader {
                 return value;
             }
         }
-        throw new Check.InvariantViolation("no %s has the number %d".formatted(type, number));
+        throw new Check.InvariantViolation("%s has no constant with number %d".formatted(type, number));
     }
 
     public TransactionMode mode() {

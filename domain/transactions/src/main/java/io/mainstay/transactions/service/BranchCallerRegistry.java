@@ -41,7 +41,7 @@ final class BranchCallerRegistry {
         BranchCaller caller = callerFor(target);
         return caller == null
                 ? Optional.of(
-                        "the address %s begins with none of %s"
+                        "Address %s has an unsupported scheme (supported: %s)"
                                 .formatted(target, new TreeSet<>(byScheme.keySet())))
                 : caller.validateTarget(target);
     }
@@ -52,7 +52,7 @@ final class BranchCallerRegistry {
         }
         BranchCaller caller = callerFor(call.target());
         if (caller == null) {
-            done.accept(CallResult.unknown("nobody here calls addresses like " + call.target()));
+            done.accept(CallResult.unknown("this node does not support the scheme of address " + call.target()));
         } else {
             caller.call(call, done);
         }

@@ -78,7 +78,7 @@ final class FirstGroupTable<R> {
     void submit(ByteBuffer command, boolean freesSpace, Consumer<R> done) {
         Proposer<R> current = proposer;
         if (current == null) {
-            done.accept(rejected.apply("this is not served here, or not yet"));
+            done.accept(rejected.apply("The first data raft group is not hosted on this node, or has not started yet"));
         } else {
             current.commands().submit(level, command, freesSpace, done);
         }
@@ -88,11 +88,11 @@ final class FirstGroupTable<R> {
     void read(Runnable ready, Consumer<String> failed) {
         Proposer<R> current = proposer;
         if (current == null) {
-            failed.accept("this is not served here, or not yet");
+            failed.accept("The first data raft group is not hosted on this node, or has not started yet");
         } else {
             current.group()
                     .awaitReadable(
-                            ready, _ -> failed.accept("no majority says what the topics are"));
+                            ready, _ -> failed.accept("Cannot read the message topics: no quorum"));
         }
     }
 }

@@ -70,7 +70,7 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     @Override
     public synchronized void onLeadershipGained(int term) {
         isLeader = true;
-        Check.present(machine, "the machine of these calls").forEachPendingCall(this::resume);
+        Check.present(machine, "the state machine of these branch calls").forEachPendingCall(this::resume);
     }
 
     private void resume(BranchCall call, boolean isNeeded) {
@@ -83,7 +83,7 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
                     resultCommand(
                             call,
                             CallResult.unknown(
-                                    "the node that called it failed before the answer")));
+                                    "the calling node failed before it received the response")));
         }
     }
 
@@ -96,10 +96,10 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     public synchronized void dispatch(BranchCall call) {
         if (inFlight.add(key(call))) {
             try {
-                caller.accept(call, result -> withResultCount(call, result));
+                caller.accept(call, result -> onResult(call, result));
             } catch (RuntimeException failure) {
-                LOG.error("{} could not be called", call.target(), failure);
-                withResultCount(call, CallResult.unknown(String.valueOf(failure.getMessage())));
+                LOG.error("Failed to call branch {}", call.target(), failure);
+                onResult(call, CallResult.unknown(String.valueOf(failure.getMessage())));
             }
         }
     }
@@ -112,7 +112,7 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
         return new RecordResult(call.number(), call.leg(), call.attempt(), result);
     }
 
-    private void withResultCount(BranchCall call, CallResult result) {
+    private void onResult(BranchCall call, CallResult result) {
         if (result.kind() == Kind.UNKNOWN) {
             withoutResult.increment();
             LOG.debug("{} {}: {}", call.gid(), call.target(), result.problem());

@@ -36,14 +36,14 @@ final class JobSchedule {
             zoneId = ZoneId.of(zone);
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
-                    "there is no time zone '%s'; one is Europe/Berlin".formatted(zone), e);
+                    "Unknown time zone '%s'; use a name such as Europe/Berlin".formatted(zone), e);
         }
         if (text.indexOf('T') > 0) {
             try {
                 return new JobSchedule(OffsetDateTime.parse(text).toInstant(), null, zoneId);
             } catch (DateTimeException e) {
                 throw new IllegalArgumentException(
-                        "'%s' is no time such as 2026-12-24T18:00:00Z".formatted(text), e);
+                        "Invalid timestamp '%s'; use a format such as 2026-12-24T18:00:00Z".formatted(text), e);
             }
         }
         try {
@@ -53,7 +53,7 @@ final class JobSchedule {
             return new JobSchedule(null, ExecutionTime.forCron(cron), zoneId);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "'%s' is no schedule such as '30 3 * * *' (minute, hour, day, month, day of the week): %s"
+                    "Invalid cron expression '%s'; expected minute, hour, day, month and weekday, such as '30 3 * * *': %s"
                             .formatted(text, e.getMessage()),
                     e);
         }

@@ -83,20 +83,20 @@ final class JobService implements JobScheduler {
     public void put(ScheduledJob job, Consumer<JobOutcome> done) {
         RaftGroup current = group;
         if (current == null) {
-            done.accept(new JobOutcome.Rejected(true, "this node has no jobs"));
+            done.accept(new JobOutcome.Rejected(true, "Scheduled jobs are not available on this node"));
             return;
         }
         if (!NAME.matcher(job.name()).matches()) {
             done.accept(
                     new JobOutcome.Rejected(
-                            false, "a job's name has 1 to 80 of A to Z, a to z, 0 to 9, . _ -"));
+                            false, "Invalid job name: it must have 1 to 80 characters from A-Z, a-z, 0-9, '.', '_' and '-'"));
             return;
         }
         if (job.payload().length() > MAX_PAYLOAD_CHARS) {
             done.accept(
                     new JobOutcome.Rejected(
                             false,
-                            "a job sends at most %d characters".formatted(MAX_PAYLOAD_CHARS)));
+                            "Job payload is too long: the limit is %d characters".formatted(MAX_PAYLOAD_CHARS)));
             return;
         }
         long next;
@@ -107,14 +107,14 @@ final class JobService implements JobScheduler {
             return;
         }
         if (next == ScheduledJob.NEVER) {
-            done.accept(new JobOutcome.Rejected(false, "that time has passed"));
+            done.accept(new JobOutcome.Rejected(false, "The scheduled time is in the past"));
             return;
         }
         Optional<String> problem = transactions.validate(draft(job, "job"));
         if (problem.isPresent() || job.target().isEmpty()) {
             done.accept(
                     new JobOutcome.Rejected(
-                            false, problem.orElse("a job needs an address that it calls")));
+                            false, problem.orElse("The job needs a target address")));
             return;
         }
         submit(new ScheduledJobCommand.Put(job.withLastRun(0, "", next)), false, done);
@@ -128,7 +128,7 @@ final class JobService implements JobScheduler {
     private void submit(ScheduledJobCommand command, boolean freesSpace, Consumer<JobOutcome> done) {
         CommandBatcher<JobOutcome> batcher = commands;
         if (batcher == null) {
-            done.accept(new JobOutcome.Rejected(true, "jobs are not served yet"));
+            done.accept(new JobOutcome.Rejected(true, "Scheduled jobs are not available yet; retry later"));
         } else {
             batcher.submit(ScheduledJobCommand.LEVEL, ScheduledJobCommand.encode(command), freesSpace, done);
         }
@@ -169,7 +169,7 @@ final class JobService implements JobScheduler {
                 draft(job, gid),
                 outcome -> {
                     if (outcome instanceof TransactionOutcome.Rejected rejected) {
-                        LOG.warn("job {} cannot begin now: {}", job.name(), rejected.message());
+                        LOG.warn("Cannot start job {} now: {}", job.name(), rejected.message());
                     } else if (!(outcome instanceof TransactionOutcome.Unknown)) {
                         long next = JobSchedule.parse(job.schedule(), job.zone()).next(nowMs);
                         submit(

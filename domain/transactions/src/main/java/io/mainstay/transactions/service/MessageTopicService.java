@@ -77,16 +77,16 @@ final class MessageTopicService implements MessageTopics {
     private Optional<String> validateSubscription(String topic, String address, String remark) {
         if (!TransactionLimits.isValidGid(topic) || topic.contains("/")) {
             return Optional.of(
-                    "the name of a topic has 1 to %d characters without spaces and slashes"
+                    "Invalid topic name: it must have 1 to %d characters, without spaces or slashes"
                             .formatted(TransactionLimits.MAX_GID_LENGTH));
         }
         if (address.isEmpty() || address.length() > TransactionLimits.MAX_TARGET_LENGTH) {
             return Optional.of(
-                    "the address of a subscriber has 1 to %d characters"
+                    "Invalid subscriber address: it must have 1 to %d characters"
                             .formatted(TransactionLimits.MAX_TARGET_LENGTH));
         }
         return remark.length() > MAX_REMARK_LENGTH
-                ? Optional.of("a remark has at most %d characters".formatted(MAX_REMARK_LENGTH))
+                ? Optional.of("Remark is too long: the limit is %d characters".formatted(MAX_REMARK_LENGTH))
                 : callers.validateTarget(address);
     }
 
@@ -179,7 +179,7 @@ final class MessageTopicService implements MessageTopics {
                     .toString();
         } catch (CharacterCodingException notUtf8) {
             throw new IllegalArgumentException(
-                    "The message is no text in UTF-8, and its subscriber %s takes no bytes."
+                    "The message is not valid UTF-8, and subscriber %s does not accept binary payloads."
                             .formatted(address),
                     notUtf8);
         }

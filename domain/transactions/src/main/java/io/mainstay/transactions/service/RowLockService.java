@@ -101,7 +101,7 @@ final class RowLockService implements RowLocks {
     private void submit(RowLockCommand command, Consumer<LockOutcome> done) {
         CommandBatcher<LockOutcome> batcher = batchers.get(groupOf(command.database()));
         if (batcher == null) {
-            done.accept(new Unavailable("row locks are not served yet"));
+            done.accept(new Unavailable("Row locks are not available yet; retry later"));
         } else {
             batcher.submit(
                     RowLockCommand.LEVEL,
@@ -120,12 +120,12 @@ final class RowLockService implements RowLocks {
         if (chars > MAX_LOCKED_CHARS) {
             done.accept(
                     new Unavailable(
-                            "cannot lock more rows: their keys would have %d characters in all, and this heap allows %d"
+                            "Cannot lock more rows: their keys would total %d characters, but the limit for this heap size is %d"
                                     .formatted(chars, MAX_LOCKED_CHARS)));
         } else if (lockedRowCount() + rows.size() > MAX_LOCKED_ROWS) {
             done.accept(
                     new Unavailable(
-                            "cannot lock %d more rows: %d are locked, and this heap allows %d"
+                            "Cannot lock %d more rows: %d are already locked, and the limit for this heap size is %d"
                                     .formatted(rows.size(), lockedRowCount(), MAX_LOCKED_ROWS)));
         } else {
             acquireFrom(0, new Acquire(database, gid, rows), new ArrayList<>(), done);

@@ -23,56 +23,56 @@ public record TransactionConfig(TransactionPolicy defaultPolicy, int maxRetained
                             Setting.Type.SWITCH,
                             PAUSE_OUTGOING_CALLS,
                             "false",
-                            "This node calls no branch, starts no job and times out no transaction; for a restored copy beside the original. The same as --pause-outgoing-calls."),
+                            "Stop this node from calling branches, starting jobs and timing out transactions. Use it for a restored backup that runs beside the original. Same as --pause-outgoing-calls."),
                     Setting.number(
                             "transactions.timeout-ms",
                             "35000",
                             "ms",
                             100,
                             86_400_000,
-                            "A transaction that its owner has not decided for so long is aborted, and the sender of a message is asked."),
+                            "Time after which an undecided transaction is aborted, or the sender of a prepared message gets a check call."),
                     Setting.number(
                             "transactions.request-timeout-ms",
                             "3000",
                             "ms",
                             10,
                             600_000,
-                            "Longest time of one call to a branch."),
+                            "Timeout of one call to a branch."),
                     Setting.number(
                             "transactions.retry-ms",
                             "10000",
                             "ms",
                             10,
                             86_400_000,
-                            "Pause after a call without a result; each further one takes twice as long."),
+                            "Initial backoff after a branch call without a result; doubles with each retry."),
                     Setting.number(
                             "transactions.retry-max-ms",
                             "300000",
                             "ms",
                             10,
                             86_400_000,
-                            "Longest pause between two tries of a call."),
+                            "Maximum backoff between two attempts of a branch call."),
                     Setting.number(
                             "transactions.give-up-ms",
                             "86400000",
                             "ms",
                             1_000,
                             2_592_000_000L,
-                            "A call without a result for so long is parked: an operator goes on with it."),
+                            "Time after which automatic retries of a branch call stop, and the transaction is parked for an operator."),
                     Setting.number(
                             "transactions.keep",
                             "20000",
                             "transactions",
                             100,
                             1_000_000,
-                            "Ended transactions that can be looked at; about 1 KB of heap each."),
+                            "Number of ended transactions retained for queries; each uses about 1 KB of heap."),
                     Setting.number(
                             "transactions.keep-ms",
                             "604800000",
                             "ms",
                             60_000,
                             31_536_000_000L,
-                            "Ended transactions are forgotten after so long."));
+                            "Retention time of ended transactions."));
 
     static TransactionConfig of(SettingValues values) {
         return new TransactionConfig(

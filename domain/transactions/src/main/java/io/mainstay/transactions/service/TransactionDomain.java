@@ -106,24 +106,24 @@ public final class TransactionDomain implements Domain {
 
     @Override
     public void registerMetrics(MetricRegistry meters) {
-        gauge(meters, "open", "Global transactions that have not ended.", Stats::open);
-        gauge(meters, "held.up", "Open ones with a call that had no result.", Stats::stalled);
-        gauge(meters, "parked", "Open ones that wait for an operator.", Stats::parked);
+        gauge(meters, "open", "Open global transactions.", Stats::open);
+        gauge(meters, "held.up", "Open transactions with a branch call that had no result.", Stats::stalled);
+        gauge(meters, "parked", "Open transactions that are parked for an operator.", Stats::parked);
         meters.gauge(
-                Metric.of("mainstay.transactions.oldest", "Age of the oldest open one.")
+                Metric.of("mainstay.transactions.oldest", "Age of the oldest open transaction.")
                         .withUnit("seconds"),
                 () -> transactions.stats().oldestMs() / 1e3);
         meters.gauge(
                 Metric.of(
                         "mainstay.transactions.differences",
-                        "Where services do not agree with the log, by their last reports; at most 50 of each service."),
+                        "Discrepancies between the transaction log and the latest report of each service; at most 50 per service."),
                 () -> transactions.discrepancies().size());
         meters.gauge(
-                Metric.of("mainstay.transactions.rows", "Rows that global transactions hold."),
+                Metric.of("mainstay.transactions.rows", "Rows locked by global transactions."),
                 locks::lockedRowCount);
         for (String end : List.of("succeeded", "failed")) {
             meters.counter(
-                    Metric.of("mainstay.transactions.ended", "Global transactions that ended.")
+                    Metric.of("mainstay.transactions.ended", "Ended global transactions, by final status.")
                             .withLabel("end", end),
                     () ->
                             end.equals("failed")
@@ -132,7 +132,7 @@ public final class TransactionDomain implements Domain {
         }
         for (String result : List.of("answered", "none")) {
             meters.counter(
-                    Metric.of("mainstay.transactions.calls", "Calls to branches, by their result.")
+                    Metric.of("mainstay.transactions.calls", "Calls to branches, by result.")
                             .withLabel("result", result),
                     () ->
                             result.equals("none")

@@ -113,7 +113,7 @@ final class TransactionGroup {
         Proposers current = proposers;
         if (current == null) {
             done.accept(
-                    new Rejected(Reason.UNAVAILABLE, "transactions are not served yet; try again"));
+                    new Rejected(Reason.UNAVAILABLE, "Transactions are not available yet; retry later"));
         } else {
             (ending ? current.ending() : current.adding()).submit(level, command, ending, done);
         }
@@ -137,7 +137,7 @@ final class TransactionGroup {
         RaftGroup raftGroup = group;
         if (raftGroup == null) {
             rejected.accept(
-                    new Rejected(Reason.UNAVAILABLE, "transactions are not served yet; try again"));
+                    new Rejected(Reason.UNAVAILABLE, "Transactions are not available yet; retry later"));
         } else {
             raftGroup.awaitReadable(
                     ready,
@@ -145,7 +145,7 @@ final class TransactionGroup {
                             rejected.accept(
                                     new Rejected(
                                             Reason.UNAVAILABLE,
-                                            "no majority says what is there; try again")));
+                                            "Cannot read the transaction: no quorum; retry later")));
         }
     }
 

@@ -65,7 +65,7 @@ final class TransactionReconciler {
                                     report.service(),
                                     row.gid(),
                                     row.branch(),
-                                    "the service did '%s' for a transaction that is not in the log"
+                                    "the service executed '%s' for a transaction that is not in the log"
                                             .formatted(row.op())));
                 }
             }
@@ -93,7 +93,7 @@ final class TransactionReconciler {
                             service,
                             transaction.gid(),
                             branch.id(),
-                            "the service answered '%s' with success and has no note of it"
+                            "the service responded to '%s' with success, but has no barrier row for it"
                                     .formatted(expectedOp)));
         }
         String firstPhaseOp = mode == TransactionMode.TCC ? "try" : opName(BranchOperation.ACTION);
@@ -106,7 +106,7 @@ final class TransactionReconciler {
                             service,
                             transaction.gid(),
                             branch.id(),
-                            "the service did '%s' and never '%s', and the transaction has failed"
+                            "the transaction failed, but the service executed '%s' without '%s'"
                                     .formatted(firstPhaseOp, expectedOp)));
         }
     }

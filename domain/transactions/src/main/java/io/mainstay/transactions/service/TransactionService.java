@@ -161,7 +161,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
     }
 
     private TransactionGroup groupById(int group) {
-        return Check.present(groups.get(group), "no transactions in %d", group);
+        return Check.present(groups.get(group), "Raft group %d has no transaction state machine", group);
     }
 
     @Override
@@ -299,7 +299,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
     private Rejected openBytesExceeded() {
         return new Rejected(
                 Reason.LIMIT,
-                "Transactions of %,d bytes are under way; at most %,d are taken."
+                "Transaction rejected: open transactions use %,d bytes, above the limit of %,d."
                         .formatted(statsCache.openBytes(), config.maxOpenBytes()));
     }
 
@@ -315,7 +315,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
             done.accept(
                     new Rejected(
                             Reason.INVALID,
-                            "The result of a workflow has %,d characters; at most %,d are taken."
+                            "Workflow result is too long: %,d characters, above the limit of %,d."
                                     .formatted(result.length(), TransactionLimits.MAX_RESULT_LENGTH)));
         } else {
             propose(gid, new Finish(gid, succeeded, result), true, done);
@@ -425,7 +425,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
             done.accept(
                     new Rejected(
                             Reason.INVALID,
-                            "This needs format level 5: upgrade all nodes, then run 'mainstay cluster finalize'."));
+                            "This operation requires format level 5: upgrade all nodes, then run 'mainstay cluster finalize'."));
             return;
         }
         ByteBuffer bytes = TransactionCommandCodec.encode(command);
@@ -433,7 +433,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
             done.accept(
                     new Rejected(
                             Reason.INVALID,
-                            "The transaction has %,d bytes with its payloads; at most %,d are taken."
+                            "Transaction is too large: %,d bytes including payloads, above the limit of %,d."
                                     .formatted(bytes.remaining(), TransactionLimits.MAX_BYTES)));
             return;
         }

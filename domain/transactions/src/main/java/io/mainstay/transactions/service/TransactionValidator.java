@@ -16,7 +16,7 @@ import java.util.Set;
 final class TransactionValidator {
 
     static final String INVALID_GID_MESSAGE =
-            "A gid has 1 to %d characters, none of them a space or a control character."
+            "Invalid gid: it must have 1 to %d characters, without spaces or control characters."
                     .formatted(TransactionLimits.MAX_GID_LENGTH);
 
     private TransactionValidator() {}
@@ -25,14 +25,11 @@ final class TransactionValidator {
         if (!TransactionLimits.isValidGid(draft.gid())) {
             return Optional.of(INVALID_GID_MESSAGE);
         }
-        Optional<String> policy = validate(draft.policy());
-        if (policy.isPresent()) {
-            return policy;
-        }
+        Optional<String> policyProblem = validate(draft.policy()); if (policyProblem.isPresent()) { return policyProblem; }
         List<TransactionBranch> branches = draft.branches();
         if (branches.size() > TransactionLimits.MAX_BRANCHES) {
             return Optional.of(
-                    "A transaction has at most %d branches, not %d."
+                    "Too many branches: the limit is %d per transaction, but the request has %d."
                             .formatted(TransactionLimits.MAX_BRANCHES, branches.size()));
         }
         Set<String> ids = new HashSet<>();
@@ -42,11 +39,11 @@ final class TransactionValidator {
                 return problem;
             }
             if (!ids.add(branch.id())) {
-                return Optional.of("Two branches are called %s.".formatted(branch.id()));
+                return Optional.of("Duplicate branch id %s.".formatted(branch.id()));
             }
         }
         if (draft.mode() == TransactionMode.SAGA && !isAcyclic(branches)) {
-            return Optional.of("The branches wait for each other in a circle: see their order.");
+            return Optional.of("The branch dependencies form a cycle: check the order of the steps.");
         }
         return callers.validateTarget(draft.checkTarget());
     }
@@ -63,20 +60,20 @@ final class TransactionValidator {
                         Math.min(policy.timeoutMs(), policy.delayMs()),
                         Math.min(policy.requestMs() - 1, policy.retryMs() - 1));
         return min < 0 || max > TransactionLimits.MAX_DURATION_MS || policy.retryLimit() < 0
-                ? Optional.of("Times and limits are not below 0, and at most a year.")
+                ? Optional.of("Timeouts, intervals and limits must not be negative, and durations must not exceed one year.")
                 : Optional.empty();
     }
 
     static Optional<String> validate(TransactionBranch branch, BranchCallerRegistry callers) {
         if (!TransactionLimits.isValidBranchId(branch.id())) {
             return Optional.of(
-                    "A branch id has 1 to %d characters without spaces."
+                    "Invalid branch id: it must have 1 to %d characters, without spaces."
                             .formatted(TransactionLimits.MAX_BRANCH_ID_LENGTH));
         }
         for (BranchLeg leg : List.of(branch.forward(), branch.backward())) {
             if (leg.target().length() > TransactionLimits.MAX_TARGET_LENGTH) {
                 return Optional.of(
-                        "The address of a branch has at most %d characters."
+                        "Branch address is too long: the limit is %d characters."
                                 .formatted(TransactionLimits.MAX_TARGET_LENGTH));
             }
             Optional<String> problem = callers.validateTarget(leg.target());

@@ -13,18 +13,18 @@ final class OperatorRules {
     /// Does it, or says why not: a sentence.
     static String tryApply(TransactionTransition transition, GlobalTransaction found, OperatorRequest request) {
         if (found.hasEnded()) {
-            return "the transaction %s has ended".formatted(found.gid());
+            return "Transaction %s has already ended".formatted(found.gid());
         }
         return switch (request.action()) {
             case RETRY ->
                     transition.retryNow() > 0
                             ? ""
-                            : "nothing of %s waits for another try".formatted(found.gid());
+                            : "Transaction %s has no call that is waiting for a retry".formatted(found.gid());
             case COMPENSATE -> compensate(transition, found, request.reason());
             case SKIP ->
                     transition.skip(request.branch(), request.reason())
                             ? ""
-                            : "%s has no branch %s that waits for another try"
+                            : "Transaction %s has no branch %s that is waiting for a retry"
                                     .formatted(found.gid(), request.branch());
             case STOP -> {
                 transition.stop(request.reason());
@@ -39,8 +39,8 @@ final class OperatorRules {
                         || found.status() == TransactionStatus.SUBMITTED && found.mode() == TransactionMode.SAGA;
         if (!canRollBack) {
             return found.mode() == TransactionMode.WORKFLOW
-                    ? "%s is a workflow, which only its program undoes".formatted(found.gid())
-                    : "%s is %s: what is decided is not undone"
+                    ? "Transaction %s is a workflow, which only its application can roll back".formatted(found.gid())
+                    : "Transaction %s is %s and cannot be compensated: its outcome is already decided"
                             .formatted(found.gid(), EnumLabels.of(found.status()));
         }
         transition.abort(reason);

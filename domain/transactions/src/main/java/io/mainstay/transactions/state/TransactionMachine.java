@@ -120,7 +120,7 @@ public final class TransactionMachine
         return Applied.of(
                 new Conflict(
                         found,
-                        "the transaction %s is %s and cannot be %s"
+                        "Transaction %s is %s and cannot be %s"
                                 .formatted(found.gid(), EnumLabels.of(found.status()), requested)));
     }
 
@@ -276,7 +276,7 @@ public final class TransactionMachine
             return Applied.of(
                     new Conflict(
                             found,
-                            "the transaction %s has no open branch %s"
+                            "Transaction %s has no open branch %s"
                                     .formatted(found.gid(), update.id())));
         }
         List<TransactionBranch> branches = new ArrayList<>(found.branches());
@@ -353,7 +353,7 @@ public final class TransactionMachine
         List<Runnable> effects = new ArrayList<>();
         for (Timer timer : timers.due(nowMs, MAX_TIMERS_PER_COMMAND)) {
             GlobalTransaction found =
-                    Check.present(view.appliedOpen(timer.key()), "a timer without a transaction");
+                    Check.present(view.appliedOpen(timer.key()), "Timer fired for a transaction that is not open");
             effects.addAll(complete(new TransactionTransition(found, nowMs)).effects());
         }
         return new Applied<>(new NotFound(), effects);
@@ -425,7 +425,7 @@ public final class TransactionMachine
 
     /// See [#forEachPendingCall].
     public interface PendingCallVisitor {
-        void visit(BranchCall call, boolean requested);
+        void visit(BranchCall call, boolean isNeeded);
     }
 
     @Override

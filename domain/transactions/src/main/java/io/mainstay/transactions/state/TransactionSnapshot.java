@@ -58,7 +58,7 @@ final class TransactionSnapshot {
     static long read(int version, ByteBuffer section, Collection<GlobalTransaction> all) {
         Check.that(
                 version == WITHOUT_STATE_MACHINES || version == VERSION,
-                "transactions of version %d",
+                "Unsupported transaction snapshot version %d",
                 version);
         TransactionReader in = new TransactionReader(section);
         long lastNumber = in.number();

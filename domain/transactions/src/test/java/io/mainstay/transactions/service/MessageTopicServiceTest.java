@@ -79,7 +79,7 @@ class MessageTopicServiceTest {
         TransactionBranch binary =
                 new TransactionBranch("1", "yAE=", List.of(), BranchLeg.to("topic+bytes://paid"), BranchLeg.to(""));
         assertThatThrownBy(() -> MessageTopicService.withSubscribers(message(binary), both))
-                .hasMessageContaining("http://b/paid takes no bytes");
+                .hasMessageContaining("http://b/paid does not accept binary payloads");
     }
 
     @Test

@@ -70,7 +70,7 @@ class TransactionReconcilerTest {
         assertThat(discrepancies(paid, true, new Row("paid", "01", "confirm"))).isEmpty();
         assertThat(discrepancies(paid, true, new Row("paid", "01", "try")))
                 .containsExactly(
-                        "the service answered 'confirm' with success and has no note of it");
+                        "the service responded to 'confirm' with success, but has no barrier row for it");
         // The next report has it.
         assertThat(discrepancies(paid, true, new Row("paid", "01", "confirm"))).isEmpty();
     }
@@ -87,7 +87,7 @@ class TransactionReconcilerTest {
                         NOW - 60_000);
         assertThat(discrepancies(stopped, true, new Row("stopped", "01", "action")))
                 .containsExactly(
-                        "the service did 'action' and never 'compensate', and the transaction has failed");
+                        "the transaction failed, but the service executed 'action' without 'compensate'");
         assertThat(
                         discrepancies(
                                 stopped,
@@ -110,7 +110,7 @@ class TransactionReconcilerTest {
         assertThat(discrepancies(other, false, new Row("lost", "01", "action"))).isEmpty();
         assertThat(discrepancies(other, true, new Row("lost", "01", "action")))
                 .containsExactly(
-                        "the service did 'action' for a transaction that is not in the log");
+                        "the service executed 'action' for a transaction that is not in the log");
     }
 
     /// The service may have read its notes before.

@@ -31,7 +31,7 @@ class TransactionSimulationTest {
     @Test
     void everyTransactionEndsAtomically() {
         SimulationRunner.run(
-                "domain/transactions TransactionSimulationTest#everyTransactionEndsWhole",
+                "domain/transactions TransactionSimulationTest#everyTransactionEndsAtomically",
                 5,
                 3,
                 TransactionSimulationTest::faults,

@@ -200,7 +200,7 @@ class TransactionMachineTest {
         apply(new Operate("g", new OperatorRequest(OperatorAction.RETRY, "", "ann", "is back")));
         respond("01", BranchOperation.ACTION, CallResult.SUCCESS);
         assertThat(transaction().status()).isEqualTo(TransactionStatus.SUCCEEDED);
-        assertThat(transaction().auditEntries()).extracting("what").containsExactly("retry");
+        assertThat(transaction().auditEntries()).extracting("action").containsExactly("retry");
     }
 
     @Test

@@ -71,7 +71,7 @@ final class BuyerSimulator {
         SaleHttpClient.Response orderPath = new SaleHttpClient.Response(0, "");
         for (int i = 0; orderPath.status() != 200; i++) {
             if (i == 3) {
-                return "no way: " + orderPath.status();
+                return "order path request failed: " + orderPath.status();
             }
             SaleHttpClient.Response captcha = gateway.get("/sale/question", buyer);
             Matcher sum = SUM.matcher(captcha.field("text"));
@@ -91,7 +91,7 @@ final class BuyerSimulator {
                 return payOrder(number / RETRYING_BUYER_EVERY, buyer, order.field("order"));
             }
             if (order.status() != 202 && order.status() != 410) {
-                return "no order: " + order.status();
+                return "order failed: " + order.status();
             }
             if (i < attempts - 1) {
                 Thread.sleep(POLL_INTERVAL_MS);
@@ -127,10 +127,10 @@ final class BuyerSimulator {
                 return "paid";
             }
             if (state.equals("GONE")) {
-                return "too late";
+                return "paid too late";
             }
         }
-        return "gave up";
+        return "payment abandoned";
     }
 
     private void payOnce(String buyer, String order) {

@@ -30,9 +30,9 @@ import java.util.concurrent.Callable;
         name = "mainstay demo sale",
         mixinStandardHelpOptions = true,
         description = {
-            "Sells 400 lamps to thousands of people at once: stock Spring Boot services with a database",
-            "each, on one node that is their gateway, registry, queue and coordinator. Services and the",
-            "node are killed in the middle; then the databases are compared.",
+            "Sells 400 lamps to thousands of concurrent buyers. Stock Spring Boot services, each with its own",
+            "database, use one node as gateway, registry, queue and transaction coordinator. Services and the",
+            "node are killed midway; the databases are then checked for consistency.",
             "Takes about three minutes and 2 GiB of memory."
         },
         footer = {
@@ -40,8 +40,8 @@ import java.util.concurrent.Callable;
             "Examples:",
             "  ./mainstay demo sale",
             "  ./mainstay demo sale --buyers 50000",
-            "  ./mainstay demo sale --forgetful   with a stock that gives nothing back: the checks notice",
-            "  ./mainstay demo sale --keep        opens the sale for you, in a browser"
+            "  ./mainstay demo sale --forgetful   plants a bug in the stock service, which the checks detect",
+            "  ./mainstay demo sale --keep        opens the sale for you to try in a browser"
         })
 public final class SaleDemo implements Callable<Integer> {
 
@@ -65,18 +65,18 @@ public final class SaleDemo implements Callable<Integer> {
     @Option(names = "--sale-dir", hidden = true, required = true)
     private @Nullable Path target;
 
-    @Option(names = "--buyers", description = "how many (default: ${DEFAULT-VALUE})")
+    @Option(names = "--buyers", description = "Number of buyers (default: ${DEFAULT-VALUE}).")
     private int buyers = 5_000;
 
-    @Option(names = "--lamps", description = "how many there are (default: ${DEFAULT-VALUE})")
+    @Option(names = "--lamps", description = "Number of lamps in stock (default: ${DEFAULT-VALUE}).")
     private int lamps = 400;
 
     @Option(
             names = "--forgetful",
-            description = "the stock gives nothing back: the checks must fail")
+            description = "Make the stock service skip releasing reservations, so that the checks must fail.")
     private boolean forgetful;
 
-    @Option(names = "--keep", description = "nobody buys but you, until Ctrl-C")
+    @Option(names = "--keep", description = "Simulate no buyers, and keep the sale running until Ctrl-C.")
     private boolean keep;
 
     private SaleDemo() {}
@@ -108,7 +108,7 @@ public final class SaleDemo implements Callable<Integer> {
                     call(services.url("product") + "/branch/opening?in-ms=" + KEEP_OPENING_DELAY_MS, "");
                     progress.close();
                     System.out.printf(
-                            "The sale: %s   It opens in %d s; Ctrl-C ends everything.%n",
+                            "The sale: %s   It opens in %d s. Press Ctrl-C to stop everything.%n",
                             shop, KEEP_OPENING_DELAY_MS / 1_000);
                     Thread.currentThread().join();
                 }
@@ -122,7 +122,7 @@ public final class SaleDemo implements Callable<Integer> {
             }
             return exitCode;
         } catch (AssertionError | IllegalStateException e) {
-            System.out.println("The sale stopped: " + e.getMessage());
+            System.out.println("The sale failed: " + e.getMessage());
             System.out.println("Logs and databases: " + directory);
             return CommandLine.ExitCode.SOFTWARE;
         }
@@ -145,7 +145,7 @@ public final class SaleDemo implements Callable<Integer> {
 
     private void startServices(ProgressPrinter progress, NodeProcess node, SaleServices services)
             throws IOException, InterruptedException {
-        progress.step("starting five services, each with a database of its own");
+        progress.step("starting five services, each with its own database");
         String coordination = node.httpUrl() + "/api/v1/coordination/";
         call(coordination + "counters/sale." + PRODUCT, "{\"add\":" + lamps + "}");
         call(coordination + "filters/sale.products", "{\"add\":[\"" + PRODUCT + "\"]}");
@@ -156,7 +156,7 @@ public final class SaleDemo implements Callable<Integer> {
     private static void call(String url, String json) throws IOException, InterruptedException {
         TestHttp.Response response = TestHttp.call("POST", url, json);
         if (response.status() != 200) {
-            throw new IllegalStateException(url + " answered " + response.body());
+            throw new IllegalStateException(url + " returned " + response.body());
         }
     }
 
@@ -164,19 +164,19 @@ public final class SaleDemo implements Callable<Integer> {
             throws IOException, InterruptedException {
         progress.step("waiting for the sale to open");
         Conditions.await(
-                "the gateway to find the services",
+                "the gateway to discover the services",
                 STEP_TIMEOUT,
                 () ->
                         TestHttp.get(address + "/sale/question").status() == 200
                                 && TestHttp.get(address + "/orders?order=none").status() != 503);
         call(services.url("product") + "/branch/opening?in-ms=" + OPENING_DELAY_MS, "");
         int early = TestHttp.get(address + "/sale/way?ticket=1-a&answer=1").status();
-        progress.note("who asks for the way of orders before gets " + early);
+        progress.note("requesting the order path before the opening returns HTTP " + early);
         Thread.sleep(OPENING_DELAY_MS);
-        progress.step("%,d people want %,d lamps".formatted(buyers, lamps));
+        progress.step("%,d buyers compete for %,d lamps".formatted(buyers, lamps));
         SaleHttpClient shop = new SaleHttpClient(address);
         BuyerSimulator simulator = new BuyerSimulator(shop, PAY_WITHIN_MS);
-        progress.setStatusSupplier(() -> ProgressPrinter.progressBar(simulator.finishedCount(), buyers) + " of them know how it ended");
+        progress.setStatusSupplier(() -> ProgressPrinter.progressBar(simulator.finishedCount(), buyers) + " of the buyers have finished");
         simulator.start(buyers);
         Conditions.await(
                 "the first buyers to have paid",
@@ -186,10 +186,10 @@ public final class SaleDemo implements Callable<Integer> {
         killAndRestart(progress, services, "order");
         progress.note("SIGKILL to the node");
         node.kill();
-        progress.note("it is back after %d ms".formatted(node.restart().toMillis()));
+        progress.note("the node restarted after %d ms".formatted(node.restart().toMillis()));
         simulator.awaitFinished();
         progress.note(
-                "%,d requests; it ended for them with %s"
+                "%,d requests; buyer outcomes: %s"
                         .formatted(shop.requests(), simulator.outcomeCounts()));
     }
 
@@ -198,11 +198,11 @@ public final class SaleDemo implements Callable<Integer> {
         services.kill(name);
         services.launch(name);
         services.awaitStarted(name);
-        progress.note(name + " is back");
+        progress.note(name + " restarted");
     }
 
     private static void awaitSettled(ProgressPrinter progress, NodeProcess node, SaleServices services) {
-        progress.step("waiting until every order is decided and every transaction has ended");
+        progress.step("waiting until every order is decided and every transaction has finished");
         Conditions.await(
                 "the last order",
                 STEP_TIMEOUT,
@@ -213,7 +213,7 @@ public final class SaleDemo implements Callable<Integer> {
                                 && TestHttp.get(node.httpUrl() + "/api/v1/transactions?state=open")
                                         .body()
                                         .contains("\"items\":[]"));
-        progress.step("ending the services");
+        progress.step("stopping the services");
     }
 
     private int audit(Path directory, Path saleDirectory) throws IOException, InterruptedException {

@@ -79,13 +79,13 @@ final class SaleServices implements AutoCloseable {
     /// Waits until it answers, whatever it says.
     void awaitStarted(String name) {
         Conditions.await(
-                name + " to answer",
+                name + " to respond",
                 START_TIMEOUT,
                 () -> {
                     JavaProcess process = running.get(name);
                     if (process == null || !process.isAlive()) {
                         throw new AssertionError(
-                                name + " ended:\n" + (process == null ? "" : process.log()));
+                                name + " exited:\n" + (process == null ? "" : process.log()));
                     }
                     return TestHttp.get(url(name) + "/nothing").status() > 0;
                 });

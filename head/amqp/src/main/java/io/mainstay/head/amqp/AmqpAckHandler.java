@@ -192,7 +192,7 @@ final class AmqpAckHandler {
         try {
             settleNow(0, true, Settlement.REQUEUE);
         } catch (AmqpException e) {
-            throw new IllegalStateException("all deliveries are always known", e);
+            throw new IllegalStateException("Requeueing all deliveries failed with an unknown delivery tag", e);
         }
     }
 

@@ -134,7 +134,7 @@ final class AmqpChannel {
     private void execute(AmqpMethod method) throws AmqpException {
         switch (method) {
             case AmqpMethod.BasicPublish _ ->
-                    throw new IllegalStateException("a message is published with its content");
+                    throw new IllegalStateException("basic.publish must be executed with its content");
             case AmqpMethod.BasicAck(long tag, boolean multiple) -> ackHandler.ack(tag, multiple);
             case AmqpMethod.BasicNack(long tag, boolean multiple, boolean requeue) ->
                     ackHandler.nack(tag, multiple, requeue);
@@ -167,7 +167,7 @@ final class AmqpChannel {
                     throw new AmqpException(ReplyCode.CHANNEL_ERROR, "second 'channel.open' seen");
             case AmqpMethod.ChannelCloseOk _ ->
                     throw new AmqpException(
-                            ReplyCode.CHANNEL_ERROR, "'channel.close-ok' without a close");
+                            ReplyCode.CHANNEL_ERROR, "unexpected 'channel.close-ok': no 'channel.close' was sent");
             case AmqpMethod.ConnectionStartOk _,
                     AmqpMethod.ConnectionSecureOk _,
                     AmqpMethod.ConnectionTuneOk _,
@@ -177,7 +177,7 @@ final class AmqpChannel {
                     AmqpMethod.ConnectionUpdateSecret _ ->
                     throw new AmqpException(
                             ReplyCode.COMMAND_INVALID,
-                            "methods of the class connection belong on channel 0");
+                            "connection class methods are allowed on channel 0 only");
         }
     }
 

@@ -114,7 +114,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
 
     private void onHandshakeTimeout() {
         if (phase == Phase.HANDSHAKE) {
-            LOG.info("AMQP client {}: the handshake took more than 10 s", peer());
+            LOG.info("AMQP client {}: handshake timed out after 10 s", peer());
             closeSocket();
         }
     }
@@ -147,7 +147,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
             } else if (phase == Phase.HANDSHAKE) {
                 throw new AmqpException(
                         ReplyCode.CHANNEL_ERROR,
-                        "frame on channel %s before the connection is open".formatted(channel));
+                        "frame received on channel %s before the connection is open".formatted(channel));
             }
         } catch (AmqpException error) {
             int id = type == FrameType.METHOD ? MethodDecoder.id(payload) : MethodId.BASIC_PUBLISH;
@@ -185,7 +185,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
             case HANDSHAKE -> handshake().onMethod(method);
             case RUNNING -> {
                 if (method instanceof AmqpMethod.ConnectionClose(int code, String text)) {
-                    LOG.debug("AMQP connection {} closes: {} {}", peer(), code, text);
+                    LOG.debug("AMQP connection {} closed by the client: {} {}", peer(), code, text);
                     phase = Phase.ENDING;
                     scheduleIteration();
                 } else {
@@ -310,20 +310,20 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof IOException) {
-            LOG.debug("AMQP connection {} broke", peer(), cause);
+            LOG.debug("I/O error on AMQP connection {}", peer(), cause);
             closeSocket();
         } else if (cause instanceof DecoderException && phase == Phase.HANDSHAKE) {
             LOG.info("AMQP client {}: {}", peer(), describeHandshakeFailure(cause));
             closeSocket();
         } else {
             LOG.error("AMQP connection {} failed", peer(), cause);
-            close(ReplyCode.INTERNAL_ERROR, "INTERNAL_ERROR - see the log of the node", 0);
+            close(ReplyCode.INTERNAL_ERROR, "INTERNAL_ERROR - see the node's log", 0);
         }
     }
 
     private static String describeHandshakeFailure(Throwable cause) {
         return cause instanceof NotSslRecordException
-                ? "speaks no TLS, which this port wants (amqps); without TLS: amqp.port"
+                ? "this port requires TLS (amqps); use amqp.port for plaintext connections"
                 : String.valueOf(cause.getMessage());
     }
 
@@ -435,12 +435,12 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
 
     /// The client waits for the end of an alarm, or not any more.
     void setBlocked(boolean blocked) {
-        Check.present(heartbeats, "not tuned").setBlocked(blocked);
+        Check.present(heartbeats, "connection is not tuned yet").setBlocked(blocked);
     }
 
     @Override
     public void onHeartbeatTimeout() {
-        LOG.info("AMQP connection {}: the client was silent for too long", peer());
+        LOG.info("Closing AMQP connection {}: missed heartbeats from the client", peer());
         closeSocket();
     }
 
@@ -461,12 +461,12 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         try {
             transport().context().executor().execute(action);
         } catch (RejectedExecutionException e) {
-            LOG.debug("AMQP connection {} ended with its event loop", peer());
+            LOG.debug("Dropped a task for AMQP connection {}: its event loop has shut down", peer());
         }
     }
 
     Transport transport() {
-        return Check.present(transport, "a connection without a socket");
+        return Check.present(transport, "connection has no socket");
     }
 
     String peer() {
@@ -474,7 +474,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     }
 
     private AmqpHandshake handshake() {
-        return Check.present(handshake, "the handshake is over");
+        return Check.present(handshake, "handshake has already completed");
     }
 
     private AmqpOpenConnection running() {

@@ -78,7 +78,7 @@ final class AmqpConsumeHandler {
         if (consumers.size() >= AmqpLimits.CONSUMERS_PER_CHANNEL) {
             throw new AmqpException(
                     ReplyCode.NOT_ALLOWED,
-                    "a channel has at most %s consumers"
+                    "consumer limit (%s) of the channel is reached"
                             .formatted(AmqpLimits.CONSUMERS_PER_CHANNEL));
         }
         String name = queues.resolveName(consume.queue());

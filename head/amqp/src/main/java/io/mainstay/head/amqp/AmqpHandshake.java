@@ -101,18 +101,18 @@ final class AmqpHandshake {
     private static String describeWrongProtocol(byte[] header) {
         String text = new String(header, StandardCharsets.ISO_8859_1);
         if (text.startsWith("AMQP")) {
-            return "it speaks AMQP %s.%s.%s (protocol id %s), spoken here: 0-9-1"
+            return "unsupported protocol version AMQP %s.%s.%s (protocol id %s); this port supports 0-9-1"
                     .formatted(header[5], header[6], header[7], header[4]);
         }
         if (header[0] == 0x16 && header[1] == 0x03) {
-            return "it begins with TLS; this port speaks AMQP without TLS";
+            return "received a TLS handshake, but this port serves AMQP without TLS";
         }
         for (String verb : new String[] {"GET ", "POST", "PUT ", "HEAD", "DELE", "OPTI"}) {
             if (text.equals(verb)) {
-                return "it speaks HTTP; this port speaks AMQP 0-9-1";
+                return "received an HTTP request, but this port serves AMQP 0-9-1";
             }
         }
-        return "it does not begin with AMQP's protocol header";
+        return "invalid AMQP protocol header";
     }
 
     private AmqpLogin createLogin() {
@@ -148,7 +148,7 @@ final class AmqpHandshake {
             default ->
                     throw new AmqpException(
                             ReplyCode.COMMAND_INVALID,
-                            "%s does not belong here; the handshake waits for %s"
+                            "unexpected method %s in handshake step %s"
                                     .formatted(method.getClass().getSimpleName(), step));
         }
     }
@@ -186,7 +186,7 @@ final class AmqpHandshake {
     }
 
     private void rejectLogin(String reason) {
-        LOG.info("AMQP client {}: login refused: {}", connection.peer(), reason);
+        LOG.info("AMQP client {}: login rejected: {}", connection.peer(), reason);
         if (!hasCapability(clientProperties, "authentication_failure_close")) {
             connection.closeSocket();
             return;
@@ -296,7 +296,7 @@ final class AmqpHandshake {
     }
 
     private AmqpLogin login() {
-        return Check.present(login, "no protocol header yet");
+        return Check.present(login, "protocol header not received yet");
     }
 
     static boolean hasCapability(FieldTable clientProperties, String name) {

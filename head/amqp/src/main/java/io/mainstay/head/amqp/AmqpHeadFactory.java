@@ -49,50 +49,50 @@ public final class AmqpHeadFactory implements HeadFactory {
                         Type.CERTIFICATE,
                         CLIENT_CA,
                         "",
-                        "PEM file with the certificates that sign those of AMQP clients; it turns the mechanism EXTERNAL on."),
+                        "PEM file with the CA certificates that sign AMQP client certificates. Enables the EXTERNAL mechanism."),
                 Setting.choice(
                         "amqps.client-certificate",
                         "optional",
                         List.of("optional", "required"),
-                        "With amqps.client-ca: whether an AMQP client without a certificate of its own is turned away."),
+                        "Whether AMQP clients must present a certificate when amqps.client-ca is set."),
                 Setting.choice(
                         "amqps.login-from",
                         "distinguished-name",
                         List.of("distinguished-name", "common-name"),
-                        "What of a client's certificate is the name of its user with EXTERNAL."),
+                        "Part of the client certificate that is used as the user name with the EXTERNAL mechanism."),
                 Setting.number(
                         "amqp.message-max-bytes",
                         "16MiB",
                         "bytes",
                         1_024,
                         128 << 20,
-                        "Largest body of a message; a larger one is refused with 406."),
+                        "Maximum message body size. Larger messages are rejected with 406."),
                 Setting.number(
                         "amqp.max-connections",
                         "50000",
                         "connections",
                         1,
                         1_000_000,
-                        "AMQP connections that are let in, with and without TLS together; one more is refused with 530."),
+                        "Maximum number of AMQP connections, plaintext and TLS combined. Further connections are rejected with 530."),
                 Setting.number(
                         "amqp.channel-max",
                         "2047",
                         "channels",
                         1,
                         65_535,
-                        "Channels of an AMQP connection; a client that asks for more, or for no limit, is refused with 530."),
+                        "Maximum number of channels per AMQP connection. A client that requests more, or no limit, is rejected with 530."),
                 Setting.number(
                         "amqp.transaction-max-bytes",
                         "64MiB",
                         "bytes",
                         1_024,
                         1L << 30,
-                        "Message bodies in a transaction, in memory until it is committed; a publish beyond is refused with 406."),
+                        "Maximum total size of the message bodies that a transaction buffers in memory until commit. Further publishes are rejected with 406."),
                 Setting.of(
                         Type.LIST,
                         "amqp.loopback-users",
                         "guest",
-                        "Users whose AMQP clients may come from this machine only, by default the one whose password everybody knows; on other ports that is guest always, and without users nobody comes from elsewhere."));
+                        "Users that may connect over AMQP from localhost only. The default is guest, whose password is well known. Other ports always restrict guest to localhost. While no users exist, all remote clients are rejected."));
     }
 
     @Override

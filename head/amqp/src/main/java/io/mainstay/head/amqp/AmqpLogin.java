@@ -55,7 +55,7 @@ final class AmqpLogin {
     void authenticate(String mechanism, byte[] response, Consumer<Outcome> done) {
         AuthCredentials credentials = parseCredentials(mechanism, response);
         if (credentials == null) {
-            done.accept(new Outcome.Rejected("no credentials that could be read"));
+            done.accept(new Outcome.Rejected("missing or malformed credentials"));
         } else {
             authenticate(credentials, done);
         }
@@ -74,7 +74,7 @@ final class AmqpLogin {
     void authenticate(AuthCredentials credentials, Consumer<Outcome> done) {
         String name = userName(credentials);
         if (!loopback && (loopbackUsers.contains(name) || !authenticator.isRequired())) {
-            done.accept(new Outcome.Rejected(name + " may come from this machine only"));
+            done.accept(new Outcome.Rejected(name + " may connect from localhost only"));
             return;
         }
         if (!authenticator.isRequired()) {
@@ -86,7 +86,7 @@ final class AmqpLogin {
                     guest
                             ? new Outcome.Granted(new ClientPrincipal(GUEST, ClientPrincipal.ANONYMOUS.role()))
                             : new Outcome.Rejected(
-                                    "without users only guest with the password guest comes in"));
+                                    "no users exist, so only guest with the password guest can log in"));
             return;
         }
         AuthResult cached = authenticator.checkFast(credentials);
@@ -100,9 +100,9 @@ final class AmqpLogin {
     private static Outcome toOutcome(AuthResult verdict) {
         return switch (verdict) {
             case AuthResult.Granted(ClientPrincipal principal) -> new Outcome.Granted(principal);
-            case AuthResult.Denied _ -> new Outcome.Rejected("wrong name or password");
+            case AuthResult.Denied _ -> new Outcome.Rejected("invalid user name or password");
             case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ ->
-                    new Outcome.Rejected("credentials cannot be checked now");
+                    new Outcome.Rejected("credentials cannot be verified at the moment");
         };
     }
 

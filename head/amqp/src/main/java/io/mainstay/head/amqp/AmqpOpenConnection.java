@@ -120,7 +120,7 @@ final class AmqpOpenConnection {
         if (!(method instanceof AmqpMethod.ConnectionUpdateSecret(byte[] secret, String reason))) {
             throw new AmqpException(
                     ReplyCode.COMMAND_INVALID,
-                    "%s does not belong on an open connection"
+                    "unexpected method %s on channel 0 of an open connection"
                             .formatted(method.getClass().getSimpleName()));
         }
         login.authenticate(

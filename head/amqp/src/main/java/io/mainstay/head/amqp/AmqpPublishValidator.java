@@ -62,7 +62,7 @@ final class AmqpPublishValidator {
         if (colon < 1 || !text.substring(colon + 1).matches("\\d{1,18}")) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
-                    "invalid header %s '%s': it is LOCK:TOKEN".formatted(FENCE, text));
+                    "invalid header %s '%s': expected LOCK:TOKEN".formatted(FENCE, text));
         }
         String lock = text.substring(0, colon);
         if (!channel.connection()
@@ -178,7 +178,7 @@ final class AmqpPublishValidator {
         if (keys.size() + values.size() > AmqpLimits.MAX_CC_KEYS) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
-                    "CC and BCC have more than %s names".formatted(AmqpLimits.MAX_CC_KEYS));
+                    "CC and BCC exceed the limit of %s routing keys".formatted(AmqpLimits.MAX_CC_KEYS));
         }
         for (Object value : values) {
             if (value instanceof String key) {

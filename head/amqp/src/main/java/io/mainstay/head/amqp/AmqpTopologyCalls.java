@@ -36,7 +36,7 @@ final class AmqpTopologyCalls {
 
     /// `done` runs on the event loop when this node shows what was changed at others, if that can be known.
     void refresh(Runnable done) {
-        topology.awaitLatest().whenComplete((ignored, error) -> runOnEventLoop("a read of the topology", done));
+        topology.awaitLatest().whenComplete((ignored, error) -> runOnEventLoop("topology refresh", done));
     }
 
     /// The connection ends: its exclusive queues go. Nothing is asked again from now on, so that this stays the last word.
@@ -49,7 +49,7 @@ final class AmqpTopologyCalls {
         try {
             connection.runOnEventLoop(action);
         } catch (RejectedExecutionException e) {
-            LOG.debug("The event loop ended before {} was done", operation);
+            LOG.debug("Event loop shut down before {} completed", operation);
         }
     }
 
@@ -69,8 +69,8 @@ final class AmqpTopologyCalls {
             @Nullable Throwable error,
             Consumer<TopologyOutcome> done) {
         if (error != null || outcome == null) {
-            LOG.error("{} failed", change, error);
-            done.accept(new TopologyOutcome.Unknown("see the log of the node"));
+            LOG.error("Topology change {} failed", change, error);
+            done.accept(new TopologyOutcome.Unknown("see the node's log"));
         } else if (outcome instanceof TopologyOutcome.Unknown && attemptsLeft > 1 && !closed) {
             change(change, attemptsLeft - 1, done);
         } else {

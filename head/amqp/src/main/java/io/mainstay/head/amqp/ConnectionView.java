@@ -122,7 +122,7 @@ final class ConnectionView implements ClientConnection {
                                     "CONNECTION_FORCED - " + reason,
                                     0));
         } catch (RejectedExecutionException e) {
-            LOG.debug("The event loop ended before {} was closed", id);
+            LOG.debug("Event loop shut down before connection {} was closed", id);
         }
     }
 

@@ -99,7 +99,7 @@ final class ConsumerArguments {
             String problem =
                     value instanceof String text
                             ? "{invalid_stream_offset_arg,{longstr,<<\"%s\">>}}".formatted(text)
-                            : "allowed are first, last, next, an offset, a timestamp, or an interval such as 2h";
+                            : "expected first, last, next, an offset, a timestamp, or an interval such as 2h";
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
                     "invalid arg '%s' for %s: %s".formatted(OFFSET, AmqpResourceNames.describe(queue), problem));

@@ -75,7 +75,7 @@ final class ContentAssembler {
         if (payload.readableBytes() < HEADER_BYTES) {
             throw new AmqpException(
                     ReplyCode.SYNTAX_ERROR,
-                    "a content header has %s bytes, at least %s are needed"
+                    "content header too short: %s bytes, expected at least %s"
                             .formatted(payload.readableBytes(), HEADER_BYTES));
         }
         int at = payload.readerIndex();
@@ -119,7 +119,7 @@ final class ContentAssembler {
         int bytes = payload.readableBytes();
         if (bytes > partial.missingBytes()) {
             throw unexpectedFrame(
-                    "a content body has %s bytes more than its header says"
+                    "content body exceeds the size declared in its header by %s bytes"
                             .formatted(bytes - partial.missingBytes()));
         }
         if (bytes < partial.missingBytes()) {

@@ -32,7 +32,7 @@ final class DeliveryProperties {
             return MessageProperties.of(stored).withHeader(header, value).bytes();
         } catch (FieldTableException e) {
             throw new IllegalStateException(
-                    "properties were checked when they were published", e);
+                    "Stored message properties are unreadable although they were validated on publish", e);
         }
     }
 }

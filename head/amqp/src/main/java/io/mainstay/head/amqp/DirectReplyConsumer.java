@@ -45,13 +45,13 @@ final class DirectReplyConsumer implements DirectReplyRouter.Receiver {
     @Override
     public void onReply(StoredMessage message) {
         if (!channel.connection().window().tryAcquire(message.bodyBytes())) {
-            LOG.info("A direct reply was dropped: its client does not read");
+            LOG.info("Dropped a direct reply: the client is not reading from its socket");
             return;
         }
         try {
             channel.connection().runOnEventLoop(() -> deliver(message));
         } catch (RejectedExecutionException e) {
-            LOG.debug("A direct reply came too late", e);
+            LOG.debug("Dropped a direct reply: the event loop has shut down", e);
         }
     }
 

@@ -49,7 +49,7 @@ final class HeldPublishHandler {
             // Otherwise the publisher would go on with a message that nobody has.
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
-                    "%s, %s and %s need a channel in confirm mode"
+                    "%s, %s and %s require a channel in confirm mode"
                             .formatted(HOLD, COMMIT, ROLLBACK));
         }
         HalfMessageStore heldMessages = channel.connection().shared().heldMessages();
@@ -68,13 +68,13 @@ final class HeldPublishHandler {
         if (id == null || !id.matches("[\\p{Graph}&&\\p{ASCII}]{1,128}")) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
-                    "a message with %s has a message_id of 1 to 128 printable characters without spaces, by which it is committed"
+                    "a message with %s requires a message_id of 1 to 128 printable characters without spaces, which identifies it on commit"
                             .formatted(HOLD));
         }
         if (content.retainedBytes() > HalfMessageStore.MAX_BYTES) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
-                    "a message with %s has at most %s bytes"
+                    "a message with %s must not exceed %s bytes"
                             .formatted(HOLD, HalfMessageStore.MAX_BYTES));
         }
         // The question goes there by the default exchange.
@@ -83,7 +83,7 @@ final class HeldPublishHandler {
         if (headers.get("CC") != null || headers.get("BCC") != null) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
-                    "a message with %s has no CC and BCC".formatted(HOLD));
+                    "a message with %s must not have a CC or BCC header".formatted(HOLD));
         }
         byte[] body = new byte[content.bodyBytes()];
         content.bodyCopy().get(body);

@@ -17,7 +17,7 @@ final class PartialMessageBudget {
         if (bytes + size > maxBytes) {
             throw new AmqpException(
                     ReplyCode.RESOURCE_ERROR,
-                    "messages of this connection whose end is missing have more than %s bytes"
+                    "partially received messages on this connection exceed the limit of %s bytes"
                             .formatted(maxBytes));
         }
         bytes += size;

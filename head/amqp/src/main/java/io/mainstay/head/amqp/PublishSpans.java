@@ -71,15 +71,15 @@ final class PublishSpans {
     private static void endWithOutcome(MessageSpan span, PublishOutcome outcome) {
         switch (outcome) {
             case CONFIRMED -> span.end(Outcome.CONFIRMED);
-            case REJECTED -> span.fail("QUEUE_FULL", "a queue is full and refuses messages");
-            case FAILED -> span.fail("UNCONFIRMED", "the message may have got lost");
+            case REJECTED -> span.fail("QUEUE_FULL", "a queue is full and rejects publishes");
+            case FAILED -> span.fail("UNCONFIRMED", "the message may have been lost");
         }
     }
 
     /// The channel ends, perhaps with its connection: then nothing is answered any more.
     void end() {
         pending.forEach(
-                span -> span.fail("CHANNEL_CLOSED", "the channel ended before the confirm"));
+                span -> span.fail("CHANNEL_CLOSED", "the channel closed before the confirm"));
         pending.clear();
     }
 }

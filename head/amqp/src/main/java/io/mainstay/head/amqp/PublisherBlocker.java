@@ -8,7 +8,7 @@ import io.mainstay.messaging.api.PublishAlarm;
 /// it consumes and acknowledges, which is what ends the alarm. One that only consumes is not touched. Event loop only.
 final class PublisherBlocker {
 
-    private static final String LEADERLESS_REASON = "queues wait for a node that leads them";
+    private static final String LEADERLESS_REASON = "waiting for a queue leader to be elected";
 
     private final PublishAlarm alarm;
     private final MethodWriter out;

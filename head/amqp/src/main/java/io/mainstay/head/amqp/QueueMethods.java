@@ -83,7 +83,7 @@ final class QueueMethods {
     }
 
     private void onDeclared(Done done, boolean noWait) {
-        QueueView queue = Check.present(done.queue(), "a queue was declared and is not told");
+        QueueView queue = Check.present(done.queue(), "declare result contains no queue");
         lastDeclared = queue.name();
         sendDeclareOk(queue, noWait);
     }

@@ -75,7 +75,7 @@ final class TransactionMethods {
                 || bytes >= maxBytes) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
-                    "a transaction has more than %s messages or %s bytes"
+                    "transaction exceeds the limit of %s messages or %s bytes"
                             .formatted(AmqpLimits.TRANSACTION_ITEMS, maxBytes));
         }
     }

@@ -114,13 +114,13 @@ class AmqpErrorsTest {
         channel.basicPublish("", "q", held.messageId("one").build(), new byte[0]);
         assertThat(reasonOf(channel))
                 .startsWith(
-                        "406 PRECONDITION_FAILED - x-hold, x-commit and x-rollback need a channel"
+                        "406 PRECONDITION_FAILED - x-hold, x-commit and x-rollback require a channel"
                                 + " in confirm mode");
         channel = connection.createChannel();
         channel.confirmSelect();
         channel.basicPublish("", "q", held.messageId("two words").build(), new byte[0]);
         assertThat(reasonOf(channel))
-                .startsWith("406 PRECONDITION_FAILED - a message with x-hold has a message_id");
+                .startsWith("406 PRECONDITION_FAILED - a message with x-hold requires a message_id");
         // This head has no transactions behind it.
         channel = connection.createChannel();
         channel.confirmSelect();
@@ -272,7 +272,7 @@ class AmqpErrorsTest {
         channel.basicPublish("", "q", null, body);
         assertThat(reasonOf(channel))
                 .isEqualTo(
-                        "406 PRECONDITION_FAILED - a transaction has more than 65536 messages or"
+                        "406 PRECONDITION_FAILED - transaction exceeds the limit of 65536 messages or"
                                 + " 4194304 bytes");
         channel = connection.createChannel();
         assertThat(channel.queueDeclarePassive("q").getMessageCount()).isZero();
@@ -289,7 +289,7 @@ class AmqpErrorsTest {
         for (int i = 0; i <= 1 + AmqpFixture.TRANSACTION_MAX_BYTES / 100_000; i++) {
             channel.basicPublish("", "q", headers, new byte[0]);
         }
-        assertThat(reasonOf(channel)).contains("a transaction has more than");
+        assertThat(reasonOf(channel)).contains("transaction exceeds the limit of");
     }
 
     @Test
@@ -318,7 +318,7 @@ class AmqpErrorsTest {
                 .isEqualTo("406 PRECONDITION_FAILED - lock 'held' is no longer held with token 6");
         channel = connection.createChannel();
         channel.basicPublish("", "q", fenced("held"), new byte[0]);
-        assertThat(reasonOf(channel)).contains("it is LOCK:TOKEN");
+        assertThat(reasonOf(channel)).contains("expected LOCK:TOKEN");
     }
 
     private static AMQP.BasicProperties fenced(String fence) {

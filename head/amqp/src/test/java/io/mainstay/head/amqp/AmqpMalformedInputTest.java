@@ -173,7 +173,7 @@ class AmqpMalformedInputTest {
             publish(client);
             client.frame(2, 1, header(60, 3));
             client.frame(3, 1, new byte[4]);
-            assertConnectionClosed(client, "505 UNEXPECTED_FRAME - a content body has 1 bytes more");
+            assertConnectionClosed(client, "505 UNEXPECTED_FRAME - content body exceeds the size declared in its header by 1 bytes");
         }
     }
 
@@ -181,7 +181,7 @@ class AmqpMalformedInputTest {
     void undecodablePayloadsCloseTheConnection() throws Exception {
         try (RawAmqpClient client = open()) {
             client.frame(1, 1, new byte[3]);
-            assertConnectionClosed(client, "502 SYNTAX_ERROR - a method frame has 3 bytes");
+            assertConnectionClosed(client, "502 SYNTAX_ERROR - method frame too short: 3 bytes");
         }
         try (RawAmqpClient client = open()) {
             client.method(

@@ -26,7 +26,7 @@ class LeaderlessQueuesTest {
             messaging.leaderless(true);
             channel.basicPublish("", "orders", null, new byte[10]);
             assertThat(blocked.get(60, TimeUnit.SECONDS))
-                    .isEqualTo("queues wait for a node that leads them");
+                    .isEqualTo("waiting for a queue leader to be elected");
             assertThat(unblocked).isNotDone();
             messaging.leaderless(false);
             assertThat(unblocked.get(60, TimeUnit.SECONDS)).isTrue();

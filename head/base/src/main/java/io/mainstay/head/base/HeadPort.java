@@ -27,12 +27,12 @@ public record HeadPort(String id, int defaultPort, String description, boolean t
                         "",
                         0,
                         65_535,
-                        "Port of the head %s (%s); 0 is a free one.".formatted(id, description)),
+                        "Port of the %s listener (%s); 0 picks a free port.".formatted(id, description)),
                 Setting.of(
                         Type.SWITCH,
                         id + ".enabled",
                         "true",
-                        "Whether the head " + id + " listens."));
+                        "Enables the " + id + " listener."));
     }
 
     /// 0: a free one.

@@ -30,13 +30,13 @@ public final class PortUnavailableException extends IOException {
         String address = host + ":" + port;
         if (!isAddressInUse(cause)) {
             return new PortUnavailableException(
-                    "The head %s cannot listen on %s: %s."
+                    "The %s listener cannot bind to %s: %s."
                             .formatted(head, address, cause.getMessage()),
                     cause);
         }
         String owner = WELL_KNOWN_OWNERS.getOrDefault(port, "another process");
         return new PortUnavailableException(
-                "The head %s cannot listen on %s: the port is taken (%s usually has it). Stop that process, or set %s.port to another port (0: a free one)."
+                "The %s listener cannot bind to %s: the port is in use (probably by %s). Stop that process, or set %s.port to another port (0 picks a free one)."
                         .formatted(head, address, owner, head),
                 cause);
     }

@@ -72,9 +72,9 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
                 return chain;
             }
         } catch (GeneralSecurityException malformed) {
-            throw new InvalidFileException(key, file, "holds no PEM certificate", malformed);
+            throw new InvalidFileException(key, file, "contains no PEM certificate", malformed);
         }
-        throw new InvalidFileException(key, file, "holds no PEM certificate");
+        throw new InvalidFileException(key, file, "contains no PEM certificate");
     }
 
     /// The lists of revoked certificates in a PEM file, at least one; each is signed by one of the authorities.
@@ -92,19 +92,19 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
                             .map((CRL one) -> (X509CRL) one)
                             .toList();
         } catch (GeneralSecurityException malformed) {
-            throw new InvalidFileException(key, file, "holds no PEM list of revoked certificates", malformed);
+            throw new InvalidFileException(key, file, "contains no PEM certificate revocation list", malformed);
         }
         if (crls.isEmpty()) {
-            throw new InvalidFileException(key, file, "holds no PEM list of revoked certificates");
+            throw new InvalidFileException(key, file, "contains no PEM certificate revocation list");
         }
         for (X509CRL crl : crls) {
             if (trustedCas.stream().noneMatch(ca -> hasSigned(ca, crl))) {
                 throw new InvalidFileException(
                         key,
                         file,
-                        "holds a list of "
+                        "contains a revocation list from "
                                 + crl.getIssuerX500Principal()
-                                + ", which is no authority here");
+                                + ", which is not a trusted CA");
             }
         }
         return crls;
@@ -127,13 +127,13 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
         String text = new String(read(name, file), StandardCharsets.ISO_8859_1);
         Matcher found = KEY.matcher(text);
         if (!found.find()) {
-            throw new InvalidFileException(name, file, "holds no PEM private key");
+            throw new InvalidFileException(name, file, "contains no PEM private key");
         }
         if (!found.group(1).isEmpty()) {
             throw new InvalidFileException(
                     name,
                     file,
-                    "holds a key in another form than plain PKCS #8: convert it with 'openssl pkcs8 -topk8 -nocrypt'");
+                    "contains a key that is not unencrypted PKCS #8: convert it with 'openssl pkcs8 -topk8 -nocrypt'");
         }
         try {
             byte[] encoded = Base64.getMimeDecoder().decode(found.group(2));
@@ -141,7 +141,7 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
                     .generatePrivate(new PKCS8EncodedKeySpec(encoded));
         } catch (IllegalArgumentException | GeneralSecurityException malformed) {
             throw new InvalidFileException(
-                    name, file, "holds no key for the certificate's " + algorithm, malformed);
+                    name, file, "contains no key for the certificate's algorithm " + algorithm, malformed);
         }
     }
 
@@ -177,7 +177,7 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
         } catch (NoSuchFileException missing) {
             throw new InvalidFileException(key, file, "does not exist", missing);
         } catch (AccessDeniedException denied) {
-            throw new InvalidFileException(key, file, "may not be read by this user", denied);
+            throw new InvalidFileException(key, file, "is not readable by this user", denied);
         } catch (IOException e) {
             throw new InvalidFileException(key, file, "cannot be read: " + e.getMessage(), e);
         }

@@ -88,7 +88,7 @@ enum BranchProtocol {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(original)).toString();
         } catch (CharacterCodingException notUtf8) {
             throw new InvalidDtmRequestException(
-                    "the payload for %s is no text in UTF-8; only branches that are called by gRPC take bytes"
+                    "The payload for %s is not valid UTF-8; only gRPC branches accept binary payloads"
                             .formatted(address));
         }
     }

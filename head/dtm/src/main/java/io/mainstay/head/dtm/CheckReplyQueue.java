@@ -95,7 +95,7 @@ final class CheckReplyQueue implements DeliveryListener {
         VhostView view = messaging.topology().view().vhost(vhost);
         QueueView declared = view == null ? null : view.queue(queue);
         if (!(outcome instanceof TopologyOutcome.Done) || declared == null) {
-            onQueueLost("the queue for answers was not made: " + outcome);
+            onQueueLost("failed to declare the reply queue: " + outcome);
             return;
         }
         session.consume(
@@ -141,9 +141,9 @@ final class CheckReplyQueue implements DeliveryListener {
         switch (body.strip().toLowerCase(Locale.ROOT)) {
             case "commit" -> complete(id, new CallResult(Kind.SUCCESS, ""));
             case "rollback" ->
-                    complete(id, new CallResult(Kind.FAILURE, "its sender has rolled it back"));
+                    complete(id, new CallResult(Kind.FAILURE, "the sender rolled back its local transaction"));
             default ->
-                    complete(id, CallResult.unknown("its sender answered neither commit nor rollback"));
+                    complete(id, CallResult.unknown("the sender's reply was neither 'commit' nor 'rollback'"));
         }
     }
 

@@ -88,11 +88,11 @@ final class DtmCalls {
     private void report(DtmHttpExchange request) {
         request.body(
                 body -> {
-                    DtmJsonObject fields = DtmJsonObject.parse("the body", body);
+                    DtmJsonObject fields = DtmJsonObject.parse("The request body", body);
                     String service = fields.string("service");
                     if (!service.matches("(lb|http|https)://[^/\\s]{1,250}/?")) {
                         throw new InvalidDtmRequestException(
-                                "service is '%s', allowed: as addresses of its branches begin, lb://stock or http://host:8080"
+                                "service is '%s'; it must be the prefix of the service's branch addresses, such as lb://stock or http://host:8080"
                                         .formatted(service));
                     }
                     List<ReconciliationReport.Row> rows = new ArrayList<>();
@@ -100,7 +100,7 @@ final class DtmCalls {
                         String[] parts = row.split(" ");
                         if (parts.length != 3 || rows.size() == ReconciliationReport.MAX_ROWS) {
                             throw new InvalidDtmRequestException(
-                                    "rows are at most %d texts 'gid branch op'"
+                                    "rows must be a list of at most %d strings in the format 'gid branch op'"
                                             .formatted(ReconciliationReport.MAX_ROWS));
                         }
                         rows.add(new ReconciliationReport.Row(parts[0], parts[1], parts[2]));
@@ -143,7 +143,7 @@ final class DtmCalls {
     private void operate(DtmHttpExchange request, OperatorAction action) {
         request.body(
                 body -> {
-                    DtmJsonObject fields = DtmJsonObject.parse("the body", body);
+                    DtmJsonObject fields = DtmJsonObject.parse("The request body", body);
                     OperatorRequest operatorRequest =
                             new OperatorRequest(
                                     action,

@@ -46,12 +46,12 @@ interface DtmExchange {
     default void onOutcome(TransactionOutcome outcome, Consumer<TransactionOutcome.Done> onDone) {
         switch (outcome) {
             case TransactionOutcome.Done applied -> onDone.accept(applied);
-            case TransactionOutcome.NotFound() -> fail("there is no such transaction");
+            case TransactionOutcome.NotFound() -> fail("Transaction not found");
             case TransactionOutcome.Conflict(var _, String message) -> fail(message);
             case TransactionOutcome.Rejected(var reason, String message) ->
                     respondWithError(reason == TransactionOutcome.Reason.INVALID ? 400 : 503, "", message);
             case TransactionOutcome.Unknown(String message) ->
-                    respondWithError(503, "", "it may or may not have happened, send it again: " + message);
+                    respondWithError(503, "", "The outcome is unknown; retry the request: " + message);
         }
     }
 }

@@ -31,7 +31,7 @@ final class DtmGrpcConverter {
         if (!message.string(7).isEmpty()) {
             json.put(
                     "steps",
-                    DtmJsonObject.parse("the steps", "{\"steps\":" + message.string(7) + "}")
+                    DtmJsonObject.parse("steps", "{\"steps\":" + message.string(7) + "}")
                             .object()
                             .get("steps"));
         }

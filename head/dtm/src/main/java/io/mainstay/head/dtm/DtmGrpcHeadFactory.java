@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 public final class DtmGrpcHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT =
-            new HeadPort("dtm-grpc", 36790, "dtm's gRPC service: transactions across services");
+            new HeadPort("dtm-grpc", 36790, "dtm gRPC API for distributed transactions");
 
     private static final int IDLE_SECONDS = 120;
     private static final int CALLS_PER_CONNECTION = 1_000;

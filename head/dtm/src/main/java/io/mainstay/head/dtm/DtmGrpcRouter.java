@@ -90,14 +90,14 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
     @Override
     public void handle(HttpServerRequest request) {
         if (request.version() != HttpVersion.HTTP_2) {
-            HttpResponses.reject(request, 505, "This port speaks gRPC, over HTTP/2 only.");
+            HttpResponses.reject(request, 505, "This port accepts only gRPC over HTTP/2.");
             return;
         }
         String path = String.valueOf(request.path());
         Method method =
                 path.startsWith(SERVICE) ? methods.get(path.substring(SERVICE.length())) : null;
         if (method == null) {
-            DtmGrpcExchange.sendError(request, DtmGrpcExchange.UNIMPLEMENTED, "there is no method " + path);
+            DtmGrpcExchange.sendError(request, DtmGrpcExchange.UNIMPLEMENTED, "Unknown method " + path);
         } else {
             gate.authenticate(request, principal -> dispatch(request, method, principal));
         }
@@ -109,7 +109,7 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
             DtmGrpcExchange.sendError(
                     request,
                     DtmGrpcExchange.PERMISSION_DENIED,
-                    "the user %s may not call %s".formatted(principal.displayName(), request.path()));
+                    "User '%s' is not authorized to call %s".formatted(principal.displayName(), request.path()));
             return;
         }
         DtmGrpcExchange exchange = new DtmGrpcExchange(request, principal, method.encoder());
@@ -128,7 +128,7 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
     private static ProtobufMessage message(byte[] body) throws InvalidDtmRequestException {
         ByteBuffer in = ByteBuffer.wrap(body);
         if (in.remaining() < PREFIX_BYTES || in.get() != 0 || in.getInt() != in.remaining()) {
-            throw new InvalidDtmRequestException("one message is taken, uncompressed");
+            throw new InvalidDtmRequestException("The request must contain exactly one uncompressed message");
         }
         return ProtobufMessage.read(in.slice());
     }

@@ -25,7 +25,7 @@ import java.util.List;
 public final class DtmHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT =
-            new HeadPort("dtm", 36789, "dtm's HTTP API: transactions across services");
+            new HeadPort("dtm", 36789, "dtm HTTP API for distributed transactions");
 
     private static final String TARGETS = "transactions.local-targets";
 
@@ -41,7 +41,7 @@ public final class DtmHeadFactory implements HeadFactory {
                         Type.LIST,
                         TARGETS,
                         "",
-                        "Services on the node's own machine that may be called as branches where other machines reach the node, as localhost:8080."));
+                        "Services on this node's own machine, such as localhost:8080, that may be called as branches when the node is reachable from other machines."));
     }
 
     /// Branches are called whether this port is listened on or not: transactions go on.

@@ -36,7 +36,7 @@ record DtmHttpExchange(HttpServerRequest http, ClientPrincipal principal, int ma
         try {
             return http.getParam(name, "");
         } catch (IllegalArgumentException notPercentEncoded) {
-            throw new InvalidDtmRequestException("the query cannot be decoded");
+            throw new InvalidDtmRequestException("The query string has invalid percent-encoding");
         }
     }
 

@@ -26,7 +26,7 @@ record DtmJsonObject(ObjectNode object) {
             return of(label, MAPPER.readTree(json));
         } catch (JacksonException notJson) {
             throw new InvalidDtmRequestException(
-                    "%s is not JSON: %s".formatted(label, notJson.getOriginalMessage()));
+                    "%s is not valid JSON: %s".formatted(label, notJson.getOriginalMessage()));
         }
     }
 
@@ -41,7 +41,7 @@ record DtmJsonObject(ObjectNode object) {
         if (node instanceof ObjectNode object) {
             return new DtmJsonObject(object);
         }
-        throw new InvalidDtmRequestException(label + " is no JSON object");
+        throw new InvalidDtmRequestException(label + " is not a JSON object");
     }
 
     private @Nullable JsonNode field(String name) {
@@ -51,7 +51,7 @@ record DtmJsonObject(ObjectNode object) {
 
     private static InvalidDtmRequestException invalidField(String name, JsonNode value, String allowed) {
         String shown = value.isValueNode() ? value.toString() : value.getNodeType().toString();
-        return new InvalidDtmRequestException("%s is %s, allowed: %s".formatted(name, shown, allowed));
+        return new InvalidDtmRequestException("%s is %s, expected %s".formatted(name, shown, allowed));
     }
 
     static String base64(String text) {
@@ -62,7 +62,7 @@ record DtmJsonObject(ObjectNode object) {
         try {
             return Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException malformed) {
-            throw new InvalidDtmRequestException("%s is no base64: %s".formatted(name, malformed.getMessage()));
+            throw new InvalidDtmRequestException("%s is not valid base64: %s".formatted(name, malformed.getMessage()));
         }
     }
 
@@ -104,7 +104,7 @@ record DtmJsonObject(ObjectNode object) {
             return "";
         }
         if (!value.isString()) {
-            throw invalidField(name, value, "a text");
+            throw invalidField(name, value, "a string");
         }
         return value.stringValue();
     }
@@ -139,7 +139,7 @@ record DtmJsonObject(ObjectNode object) {
         List<String> strings = new ArrayList<>();
         for (JsonNode each : list(name)) {
             if (!each.isString()) {
-                throw invalidField(name, each, "a list of texts");
+                throw invalidField(name, each, "a list of strings");
             }
             strings.add(each.stringValue());
         }
@@ -149,7 +149,7 @@ record DtmJsonObject(ObjectNode object) {
     List<DtmJsonObject> objects(String name) throws InvalidDtmRequestException {
         List<DtmJsonObject> objects = new ArrayList<>();
         for (JsonNode each : list(name)) {
-            objects.add(of("an entry of " + name, each));
+            objects.add(of("An entry of " + name, each));
         }
         return objects;
     }
@@ -205,6 +205,6 @@ record DtmJsonObject(ObjectNode object) {
             // Refused below, like a number out of range.
         }
         throw new InvalidDtmRequestException(
-                "%s names the step %s, there are 0 to %d".formatted(name, text, stepCount - 1));
+                "%s refers to step %s, but the steps are numbered 0 to %d".formatted(name, text, stepCount - 1));
     }
 }

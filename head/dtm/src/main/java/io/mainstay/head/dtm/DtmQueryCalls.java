@@ -82,7 +82,7 @@ final class DtmQueryCalls {
             return new Position(
                     Long.parseLong(text.substring(0, Math.max(0, dash))), text.substring(dash + 1));
         } catch (NumberFormatException malformed) {
-            throw new InvalidDtmRequestException("position is none of an earlier answer");
+            throw new InvalidDtmRequestException("Invalid position: use next_position from an earlier response");
         }
     }
 

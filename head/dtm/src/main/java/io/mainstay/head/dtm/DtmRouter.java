@@ -52,11 +52,11 @@ final class DtmRouter implements Handler<HttpServerRequest> {
                     request,
                     403,
                     "",
-                    "this node listens on loopback and is not called what the header Host says; allowed: "
+                    "Host header rejected: this node listens on loopback only; allowed hosts: "
                             + hosts.describeAllowedHosts());
         } else if (request.headers().contains("Origin")) {
             // Clients are services; some calls change something by GET.
-            DtmHttpExchange.result(request, 403, "", "a web page may not call this port");
+            DtmHttpExchange.result(request, 403, "", "Browser requests (with an Origin header) are not allowed on this port");
         } else if (found == null) {
             respondNoRoute(request, parts);
         } else if (found.route().permission() == DtmRoute.Permission.NONE) {
@@ -72,14 +72,14 @@ final class DtmRouter implements Handler<HttpServerRequest> {
                     request,
                     403,
                     "",
-                    "the user %s is a %s and may not call %s"
+                    "User '%s' with role %s is not authorized to call %s"
                             .formatted(principal.displayName(), principal.role(), route.path()));
         } else if (!principal.canAccess(InstanceKey.DEFAULT_NAMESPACE)) {
             DtmHttpExchange.result(
                     request,
                     403,
                     "",
-                    "the user %s is bound to %s, and transactions are in the namespace %s"
+                    "User '%s' is restricted to namespaces %s, but transactions require namespace '%s'"
                             .formatted(
                                     principal.displayName(),
                                     principal.namespaces(),
@@ -102,10 +102,10 @@ final class DtmRouter implements Handler<HttpServerRequest> {
     private void respondNoRoute(HttpServerRequest request, List<String> parts) {
         String methods = routes.allowedMethods(parts);
         if (methods.isEmpty()) {
-            DtmHttpExchange.result(request, 404, "", "there is no " + request.path());
+            DtmHttpExchange.result(request, 404, "", "Route not found: " + request.path());
         } else {
             request.response().putHeader("Allow", methods);
-            DtmHttpExchange.result(request, 405, "", request.method() + " is not taken here");
+            DtmHttpExchange.result(request, 405, "", request.method() + " is not allowed for this route");
         }
     }
 }

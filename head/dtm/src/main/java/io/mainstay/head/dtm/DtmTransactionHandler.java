@@ -48,7 +48,7 @@ final class DtmTransactionHandler {
     }
 
     private DtmTransactionRequest read(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
-        return read(exchange, DtmJsonObject.parse("the body", json));
+        return read(exchange, DtmJsonObject.parse("The request body", json));
     }
 
     private DtmTransactionRequest read(DtmExchange exchange, DtmJsonObject fields) throws InvalidDtmRequestException {
@@ -66,11 +66,11 @@ final class DtmTransactionHandler {
         DtmTransactionRequest request = read(exchange, json);
         TransactionMode mode = request.draft().mode();
         if (mode == TransactionMode.SAGA) {
-            throw new InvalidDtmRequestException("a saga is not prepared, only submitted");
+            throw new InvalidDtmRequestException("A saga cannot be prepared; submit it directly");
         }
         if (mode == TransactionMode.MESSAGE && request.draft().checkTarget().isEmpty()) {
             throw new InvalidDtmRequestException(
-                    "query_prepared is missing: where to ask whether the message is to be sent, if nobody says so");
+                    "query_prepared is missing: a prepared message needs an address for the check call");
         }
         if (mode == TransactionMode.WORKFLOW) {
             workflows.prepare(exchange, request.draft());
@@ -84,13 +84,13 @@ final class DtmTransactionHandler {
     void prepareWorkflow(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
         DtmTransactionRequest request = read(exchange, json);
         if (request.draft().mode() != TransactionMode.WORKFLOW) {
-            throw new InvalidDtmRequestException("trans_type is no workflow");
+            throw new InvalidDtmRequestException("trans_type must be 'workflow'");
         }
         workflows.prepare(exchange, request.draft());
     }
 
     void submit(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
-        DtmJsonObject fields = DtmJsonObject.parse("the body", json);
+        DtmJsonObject fields = DtmJsonObject.parse("The request body", json);
         if (DtmNames.mode(fields.string("trans_type")) == TransactionMode.WORKFLOW) {
             workflows.finish(exchange, fields);
             return;
@@ -117,12 +117,12 @@ final class DtmTransactionHandler {
         } else if (current.get().status() == TransactionStatus.FAILED) {
             exchange.fail(current.get().reason());
         } else {
-            exchange.ongoing("it goes on: " + current.get().problem());
+            exchange.ongoing("The transaction is still in progress: " + current.get().problem());
         }
     }
 
     void abort(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
-        DtmJsonObject fields = DtmJsonObject.parse("the body", json);
+        DtmJsonObject fields = DtmJsonObject.parse("The request body", json);
         String gid = fields.string("gid");
         boolean waitsForResult = fields.flag("wait_result");
         transactions.abort(
@@ -150,18 +150,18 @@ final class DtmTransactionHandler {
                             if (current.isEmpty() || current.get().hasEnded()) {
                                 exchange.succeed();
                             } else {
-                                exchange.ongoing("it goes on: " + current.get().problem());
+                                exchange.ongoing("The transaction is still in progress: " + current.get().problem());
                             }
                         }));
     }
 
     void register(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
-        DtmJsonObject fields = DtmJsonObject.parse("the body", json);
+        DtmJsonObject fields = DtmJsonObject.parse("The request body", json);
         String type = fields.string("trans_type");
         TransactionMode mode = DtmNames.mode(type);
         if (mode == null || !mode.hasRegisteredBranches()) {
             throw new InvalidDtmRequestException(
-                    "trans_type is '%s'; branches of tcc, xa and workflow are registered"
+                    "trans_type is '%s'; branches can be registered only for tcc, xa and workflow"
                             .formatted(type));
         }
         TransactionBranch branch =

@@ -92,7 +92,7 @@ record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, bool
         for (var header : headers.entrySet()) {
             if (!HEADER_NAME.test(header.getKey()) || !HEADER_VALUE.test(header.getValue())) {
                 throw new InvalidDtmRequestException(
-                        "branch_headers has '%s', which cannot be sent as a header"
+                        "branch_headers contains '%s', which cannot be sent as a header"
                                 .formatted(header.getKey()));
             }
         }

@@ -32,7 +32,7 @@ final class DtmWorkflowHandler {
     void prepare(DtmExchange exchange, TransactionDraft draft) throws InvalidDtmRequestException {
         if (draft.checkTarget().isEmpty()) {
             throw new InvalidDtmRequestException(
-                    "query_prepared is missing: where to ask the workflow's program to go on");
+                    "query_prepared is missing: a workflow needs an address at which it can be resumed");
         }
         // It is read when the program is called, too late to tell anybody.
         DtmJsonObject.parse("custom_data", draft.note()).string("name");
@@ -90,7 +90,7 @@ final class DtmWorkflowHandler {
         boolean failed = status.equals(FAILED);
         if (!failed && !status.equals(SUCCEEDED)) {
             throw new InvalidDtmRequestException(
-                    "req_extra has the status '%s', allowed: succeed, failed".formatted(status));
+                    "req_extra.status is '%s', allowed: succeed, failed".formatted(status));
         }
         transactions.finish(
                 fields.string("gid"),

@@ -80,10 +80,10 @@ final class GrpcBranchCodec implements BranchCodec {
     /// @param message percent-encoded, `null` if there was none
     static CallResult toResult(int httpStatus, @Nullable String status, @Nullable String message) {
         if (status == null) {
-            return CallResult.unknown("answered %d without a status of gRPC".formatted(httpStatus));
+            return CallResult.unknown("responded with HTTP %d and no gRPC status".formatted(httpStatus));
         }
         String detail = message == null ? "" : percentDecode(message);
-        String problem = "answered with status %s of gRPC %s".formatted(status, detail).strip();
+        String problem = "responded with gRPC status %s %s".formatted(status, detail).strip();
         int code;
         try {
             code = Integer.parseInt(status.strip());

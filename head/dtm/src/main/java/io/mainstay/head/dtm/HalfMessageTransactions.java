@@ -62,7 +62,7 @@ record HalfMessageTransactions(GlobalTransactionCoordinator transactions) implem
     static ComposedMessage message(QueueAddress address, String payload) {
         int dot = payload.indexOf('.');
         if (dot < 0) {
-            throw new IllegalArgumentException("its payload is no message with properties");
+            throw new IllegalArgumentException("the payload is not an encoded AMQP message");
         }
         Base64.Decoder base64 = Base64.getDecoder();
         try {
@@ -78,7 +78,7 @@ record HalfMessageTransactions(GlobalTransactionCoordinator transactions) implem
                     null);
         } catch (FieldTableException malformed) {
             throw new IllegalArgumentException(
-                    "its payload is no message with properties: " + malformed.getMessage(), malformed);
+                    "the payload is not an encoded AMQP message: " + malformed.getMessage(), malformed);
         }
     }
 
@@ -93,7 +93,7 @@ record HalfMessageTransactions(GlobalTransactionCoordinator transactions) implem
         Consumer<TransactionOutcome> decided =
                 outcome -> done.accept(outcome instanceof TransactionOutcome.Done);
         if (!send) {
-            transactions.abort(id, "its publisher rolled it back", decided);
+            transactions.abort(id, "rolled back by the publisher", decided);
             return;
         }
         // Who submits what is not there would make it anew, without a message.

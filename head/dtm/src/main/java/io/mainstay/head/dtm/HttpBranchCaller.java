@@ -85,11 +85,11 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
             }
             return BranchProtocol.ofAddress(target) == BranchProtocol.GRPC
                             && !METHOD.test(String.valueOf(uri.getPath()))
-                    ? Optional.of(target + " names no method, as grpc://host:port/shop.Stock/Take")
+                    ? Optional.of(target + " has no gRPC method; use an address such as grpc://host:port/shop.Stock/Take")
                     : Optional.empty();
         } catch (URISyntaxException malformed) {
             return Optional.of(
-                    "the address %s cannot be read: %s".formatted(target, malformed.getReason()));
+                    "Invalid address %s: %s".formatted(target, malformed.getReason()));
         }
     }
 
@@ -108,7 +108,7 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
             String service = end < 0 ? rest : rest.substring(0, end);
             Optional<String> instance = balancer.next(service);
             if (instance.isEmpty()) {
-                done.accept(CallResult.unknown("no instance of %s is up".formatted(service)));
+                done.accept(CallResult.unknown("no instance of service %s is up".formatted(service)));
                 return;
             }
             target = instance.get() + (end < 0 ? "" : rest.substring(end));
@@ -120,7 +120,7 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
             authority = UriAuthority.of(uri);
         } catch (URISyntaxException malformed) {
             done.accept(
-                    CallResult.unknown("the address cannot be read: " + malformed.getMessage()));
+                    CallResult.unknown("invalid address: " + malformed.getMessage()));
             return;
         }
         AtomicBoolean isCompleted = new AtomicBoolean();
@@ -131,7 +131,7 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
                     }
                 };
         resolver.resolve(authority.host())
-                .onFailure(_ -> once.accept(CallResult.unknown(authority.host() + " is not known")))
+                .onFailure(_ -> once.accept(CallResult.unknown(authority.host() + " cannot be resolved")))
                 .onSuccess(address -> call(call, uri, authority, address, once));
     }
 
@@ -202,7 +202,7 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
                                 request.reset(
                                         0,
                                         new TimeoutFailure(
-                                                "no answer within %d ms"
+                                                "no response within %d ms"
                                                         .formatted(call.requestMs()))));
         return request.send(body).compose(codec::decodeResponse).onComplete(_ -> vertx.cancelTimer(timer));
     }

@@ -30,6 +30,6 @@ final class HttpResultClassifier {
         // The word may be far behind the part of the body that is shown.
         String keyword =
                 body.hasOngoing() ? " with ONGOING" : body.hasFailure() ? " with FAILURE" : "";
-        return "answered " + status + keyword + (line.isEmpty() ? "" : ": " + line);
+        return "responded with HTTP " + status + keyword + (line.isEmpty() ? "" : ": " + line);
     }
 }

@@ -62,12 +62,12 @@ final class JsonRpcBranchCodec implements BranchCodec {
             return httpResult;
         }
         try {
-            DtmJsonObject json = DtmJsonObject.parse("the answer", text.text());
+            DtmJsonObject json = DtmJsonObject.parse("the response", text.text());
             if (!json.has("error")) {
                 return httpResult;
             }
             DtmJsonObject error = json.fields("error");
-            String problem = "answered " + error.object();
+            String problem = "responded with error " + error.object();
             return switch (error.code("code")) {
                 case FAILURE -> new CallResult(Kind.FAILURE, problem);
                 case ONGOING -> new CallResult(Kind.ONGOING, problem);

@@ -33,7 +33,7 @@ record JsonRpcCalls(Map<String, DtmTransactionHandler.Operation> methods) {
     private void call(DtmHttpExchange request, byte[] body) {
         DtmJsonObject rpc;
         try {
-            rpc = DtmJsonObject.parse("the body", body);
+            rpc = DtmJsonObject.parse("The request body", body);
         } catch (InvalidDtmRequestException malformed) {
             sendResponse(request, null, error(PARSE_ERROR, String.valueOf(malformed.getMessage())));
             return;
@@ -44,13 +44,13 @@ record JsonRpcCalls(Map<String, DtmTransactionHandler.Operation> methods) {
                 sendResponse(
                         request,
                         id,
-                        error(INVALID_REQUEST, "it has no id, or its jsonrpc is not \"2.0\""));
+                        error(INVALID_REQUEST, "The request must have an id, and jsonrpc must be \"2.0\""));
                 return;
             }
             String name = rpc.string("method");
             DtmTransactionHandler.Operation method = methods.get(name);
             if (method == null) {
-                sendResponse(request, id, error(METHOD_NOT_FOUND, "there is no method '%s'".formatted(name)));
+                sendResponse(request, id, error(METHOD_NOT_FOUND, "Unknown method '%s'".formatted(name)));
                 return;
             }
             method.run(new JsonRpcExchange(request, id), rpc.fields("params").bytes());

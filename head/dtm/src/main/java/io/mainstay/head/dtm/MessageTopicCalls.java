@@ -56,18 +56,18 @@ final class MessageTopicCalls {
 
     /// What gRPC's clients send, with the fields that [DtmGrpcConverter#topic] names.
     void subscribe(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
-        DtmJsonObject fields = DtmJsonObject.parse("the message", json);
+        DtmJsonObject fields = DtmJsonObject.parse("The request message", json);
         subscribe(exchange, fields.string("topic"), fields.string("url"), fields.string("remark"));
     }
 
     void unsubscribe(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
-        DtmJsonObject fields = DtmJsonObject.parse("the message", json);
+        DtmJsonObject fields = DtmJsonObject.parse("The request message", json);
         unsubscribe(exchange, fields.string("topic"), fields.string("url"));
     }
 
     void delete(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
         topics.delete(
-                required("topic", DtmJsonObject.parse("the message", json).string("topic")), responder(exchange));
+                required("topic", DtmJsonObject.parse("The request message", json).string("topic")), responder(exchange));
     }
 
     /// Whoever publishes to the topic later need not have the subscriber's rights.
@@ -107,14 +107,14 @@ final class MessageTopicCalls {
                     switch (outcome) {
                         case MessageTopicOutcome.Done() -> exchange.succeed();
                         case MessageTopicOutcome.NotFound() ->
-                                exchange.fail("there is no such topic or subscriber");
+                                exchange.fail("Topic or subscriber not found");
                         case MessageTopicOutcome.Rejected(boolean retryable, String message) ->
                                 exchange.respondWithError(retryable ? 503 : 400, "", message);
                         case MessageTopicOutcome.Unknown(String message) ->
                                 exchange.respondWithError(
                                         503,
                                         "",
-                                        "it may or may not have happened, send it again: " + message);
+                                        "The outcome is unknown; retry the request: " + message);
                     }
                 });
     }

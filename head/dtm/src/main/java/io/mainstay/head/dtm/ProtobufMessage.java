@@ -40,7 +40,7 @@ final class ProtobufMessage {
                     case WIRE_BYTES -> {
                         long length = varint(in);
                         if (length < 0 || length > in.remaining()) {
-                            throw new InvalidDtmRequestException("the message ends early");
+                            throw new InvalidDtmRequestException("The protobuf message is truncated");
                         }
                         fields.bytes
                                 .computeIfAbsent(field, _ -> new ArrayList<>())
@@ -49,11 +49,11 @@ final class ProtobufMessage {
                     }
                     case WIRE_FIXED64 -> in.getLong();
                     case WIRE_FIXED32 -> in.getInt();
-                    default -> throw new InvalidDtmRequestException("the message cannot be read");
+                    default -> throw new InvalidDtmRequestException("The protobuf message has an unsupported wire type");
                 }
             }
         } catch (BufferUnderflowException truncated) {
-            throw new InvalidDtmRequestException("the message ends early");
+            throw new InvalidDtmRequestException("The protobuf message is truncated");
         }
         return fields;
     }
@@ -67,7 +67,7 @@ final class ProtobufMessage {
                 return value;
             }
         }
-        throw new InvalidDtmRequestException("the message cannot be read");
+        throw new InvalidDtmRequestException("The protobuf message has an invalid varint");
     }
 
     /// 0 if it is absent.

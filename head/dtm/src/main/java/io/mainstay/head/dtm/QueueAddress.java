@@ -30,7 +30,7 @@ record QueueAddress(String vhost, String exchange, String routingKey) {
         int slash = path.indexOf('/');
         if (slash < 0 || !vhost.isEmpty() && !vhost.startsWith(VHOST)) {
             throw new IllegalArgumentException(
-                    "the address %s is none of messaging: queue://exchange/routing-key?vhost=name, or queue:///name"
+                    "Invalid queue address %s: expected queue://exchange/routing-key?vhost=name or queue:///name"
                             .formatted(target));
         }
         return new QueueAddress(

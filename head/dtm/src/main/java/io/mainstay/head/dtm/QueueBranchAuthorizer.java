@@ -43,7 +43,7 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
         String exchange = address.exchange().isEmpty() ? DEFAULT_EXCHANGE : address.exchange();
         if (!isUnrestricted && !view.isPermitted(principal.name(), address.vhost(), Operation.WRITE, exchange)) {
             throw new InvalidDtmRequestException(
-                    "the user %s may not publish to exchange '%s' in virtual host '%s'"
+                    "User '%s' is not authorized to publish to exchange '%s' in virtual host '%s'"
                             .formatted(principal.displayName(), exchange, address.vhost()));
         }
     }

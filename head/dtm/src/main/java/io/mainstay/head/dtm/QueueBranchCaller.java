@@ -123,7 +123,7 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
             current =
                     messaging.openSession(
                             task -> loop.runOnContext(_ -> task.run()),
-                            "transactions of this node");
+                            "transaction coordinator");
             session = current;
         }
         return current;
@@ -152,7 +152,7 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
         VhostView vhost = messaging.topology().view().vhost(address.vhost());
         ExchangeView exchange = vhost == null ? null : vhost.exchange(address.exchange());
         if (vhost == null || exchange == null || exchange.internal()) {
-            done.accept(CallResult.unknown("there is no " + address.describe()));
+            done.accept(CallResult.unknown("exchange not found for " + address.describe()));
             return;
         }
         Set<QueueView> targets = new LinkedHashSet<>();
@@ -170,8 +170,8 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                                         ? new CallResult(Kind.SUCCESS, "")
                                         : CallResult.unknown(
                                                 outcome == PublishOutcome.REJECTED
-                                                        ? "a queue is full and refuses"
-                                                        : "it is not known whether the queue has it")));
+                                                        ? "a queue is full and rejected the message"
+                                                        : "the queue did not confirm the message, so it may or may not be stored")));
         session().publish(message, new ArrayList<>(targets), this::onPublished, number);
         session().flush();
     }
@@ -193,7 +193,7 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
         long timer =
                 vertx.setTimer(
                         call.requestMs(),
-                        _ -> replyQueue.complete(id, CallResult.unknown("its sender does not answer")));
+                        _ -> replyQueue.complete(id, CallResult.unknown("the sender did not reply to the check call in time")));
         replyQueue.expect(
                 id,
                 result -> {

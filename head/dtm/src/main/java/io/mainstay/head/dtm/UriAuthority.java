@@ -18,7 +18,7 @@ record UriAuthority(String host, int port, String user) {
         int colon = hostAndPort.endsWith("]") ? -1 : hostAndPort.lastIndexOf(':');
         String host = colon < 0 ? hostAndPort : hostAndPort.substring(0, colon);
         if (host.isEmpty()) {
-            throw new URISyntaxException(uri.toString(), "it names no host");
+            throw new URISyntaxException(uri.toString(), "missing host");
         }
         int defaultPort = "https".equals(uri.getScheme()) ? 443 : 80;
         String user = at < 0 || uri.getUserInfo() == null ? "" : uri.getUserInfo();
@@ -34,6 +34,6 @@ record UriAuthority(String host, int port, String user) {
         } catch (NumberFormatException notANumber) {
             // Refused below, like a number out of range.
         }
-        throw new URISyntaxException(uri.toString(), "its port is '" + text + "'");
+        throw new URISyntaxException(uri.toString(), "invalid port '" + text + "'");
     }
 }

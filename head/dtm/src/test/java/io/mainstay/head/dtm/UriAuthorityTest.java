@@ -27,8 +27,8 @@ class UriAuthorityTest {
 
     @Test
     void missingHostOrInvalidPortIsRejected() {
-        assertThatThrownBy(() -> of("http:///x")).hasMessageContaining("it names no host");
-        assertThatThrownBy(() -> of("http://a_b:x/")).hasMessageContaining("its port is 'x'");
+        assertThatThrownBy(() -> of("http:///x")).hasMessageContaining("missing host");
+        assertThatThrownBy(() -> of("http://a_b:x/")).hasMessageContaining("invalid port 'x'");
         assertThatThrownBy(() -> of("http://a_b:99999/")).hasMessageContaining("99999");
     }
 }

@@ -39,18 +39,14 @@ final class EurekaAuthorizer {
 
     /// The names are those of the caller's own namespaces, and of the one that it asked for.
     static String namespaceDeniedMessage(ClientPrincipal principal, EurekaPath path) {
-        return "The user %s is bound to %s and has no part in the namespace %s; another one is chosen by the service URL: http://host:8761/ns/{namespace}/eureka/"
-                .formatted(
-                        principal.displayName(),
-                        String.join(", ", principal.namespaces()),
-                        path.namespace());
+        return "User '%s' is not authorized for namespace '%s' (allowed: %s). Select the namespace in the service URL: http://host:8761/ns/{namespace}/eureka/".formatted(principal.displayName(), path.namespace(), String.join(", ", principal.namespaces()));
     }
 
     static String roleDeniedMessage(ClientPrincipal principal) {
-        return "The user %s is a %s and may %s; ADMIN, OPERATOR and SERVICE may register."
+        return "User '%s' has role %s, which %s; registering requires ADMIN, OPERATOR or SERVICE."
                 .formatted(
                         principal.displayName(),
                         principal.role(),
-                        principal.role() == Role.CLIENT ? "use messaging only" : "only read");
+                        principal.role() == Role.CLIENT ? "allows only messaging" : "is read-only");
     }
 }

@@ -54,7 +54,7 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
     public void handle(HttpServerRequest request) {
         if (request.method() != HttpMethod.GET && request.headers().contains(ORIGIN)) {
             // Only browsers send it, and a page of any site may send to a port of this machine.
-            EurekaResponses.sendError(request, 403, "A web page may not change what is registered.");
+            EurekaResponses.sendError(request, 403, "Requests from a web page (with an Origin header) cannot change the registry.");
         } else {
             gate.authenticate(request, principal -> onAuthenticated(request, principal));
         }
@@ -147,7 +147,7 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
                     EurekaResponses.sendError(
                             request,
                             404,
-                            "Eureka servers replicate to the namespace default only.");
+                            "Eureka peer replication is supported only for namespace 'default'.");
                 } else if (method == HttpMethod.POST) {
                     withBody(request, EurekaLimits.MAX_BATCH_BYTES, body -> handleReplicationBatch(request, body));
                 } else {
@@ -225,7 +225,7 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
     private static void rejectInvalid(HttpServerRequest request, InvalidEurekaInputException invalid) {
         if (LOG.isInfoEnabled()) {
             LOG.info(
-                    "Refused a {} from {}: {}",
+                    "Rejected {} request from {}: {}",
                     request.method(),
                     request.remoteAddress(),
                     sanitizeForLog(String.valueOf(invalid.getMessage())));

@@ -33,7 +33,7 @@ public final class EurekaHeadFactory implements HeadFactory {
                         Type.LIST,
                         "eureka.peers",
                         "",
-                        "Service URLs of Eureka servers to exchange instances with while moving: http://user:password@host:8761/eureka/."));
+                        "Service URLs of Eureka servers to exchange instances with during a migration, such as http://user:password@host:8761/eureka/."));
     }
 
     /// Changes that come through any head are told to the peers: the registry that is offered from now on does so.

@@ -34,7 +34,7 @@ final class EurekaJsonReader {
             InstanceDocument document = new InstanceDocument();
             readObject(parser, document, "", true);
             if (parser.nextToken() != null) {
-                throw new InvalidEurekaInputException("Something follows the JSON object.");
+                throw new InvalidEurekaInputException("The body has trailing content after the JSON object.");
             }
             return document;
         } catch (JacksonException cause) {
@@ -67,11 +67,11 @@ final class EurekaJsonReader {
             throws InvalidEurekaInputException {
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             if (parser.currentToken() != JsonToken.START_OBJECT) {
-                throw new InvalidEurekaInputException("replicationList holds something else than objects.");
+                throw new InvalidEurekaInputException("replicationList must contain only objects.");
             }
             if (items.size() == EurekaLimits.MAX_BATCH_ITEMS) {
                 throw new InvalidEurekaInputException(
-                        "A batch has more than %d items.".formatted(EurekaLimits.MAX_BATCH_ITEMS));
+                        "The batch has more than %d items.".formatted(EurekaLimits.MAX_BATCH_ITEMS));
             }
             items.add(readItem(parser));
         }
@@ -110,14 +110,14 @@ final class EurekaJsonReader {
             if (value.isScalarValue()) {
                 document.put(path, parser.getString());
             } else if (InstanceDocument.mustBeScalar(path)) {
-                throw new InvalidEurekaInputException("%s is not a plain value.".formatted(path));
+                throw new InvalidEurekaInputException("%s must be a scalar value.".formatted(path));
             } else if (value == JsonToken.START_OBJECT && wrapped && path.equals("instance")) {
                 readObject(parser, document, "", false);
             } else if (value == JsonToken.START_OBJECT && isNested(path)) {
                 document.beginObject(path);
                 readObject(parser, document, path + ".", false);
             } else if (isNested(path)) {
-                throw new InvalidEurekaInputException("%s is not an object.".formatted(path));
+                throw new InvalidEurekaInputException("%s must be an object.".formatted(path));
             } else {
                 parser.skipChildren();
             }

@@ -9,14 +9,14 @@ final class EurekaNameValidator {
     static String validate(String name) throws InvalidEurekaInputException {
         if (name.length() > EurekaLimits.MAX_NAME_LENGTH) {
             throw new InvalidEurekaInputException(
-                    "A name has %d characters; at most %d are allowed."
+                    "Service name or instance id is too long: %d characters (max %d)."
                             .formatted(name.length(), EurekaLimits.MAX_NAME_LENGTH));
         }
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
             if (Character.isISOControl(c) || c == '\uFFFD') {
                 throw new InvalidEurekaInputException(
-                        "A name holds a control character or bytes that are not UTF-8.");
+                        "Service name or instance id contains a control character or invalid UTF-8.");
             }
         }
         return name;

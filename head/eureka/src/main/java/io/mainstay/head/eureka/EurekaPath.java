@@ -86,7 +86,7 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
     private static String namespace(String raw) throws InvalidEurekaInputException {
         String name = PercentCoding.decodeSegment(raw);
         if (!NamespaceName.isValid(name)) {
-            throw new InvalidEurekaInputException("A namespace has " + NamespaceName.RULE + ".");
+            throw new InvalidEurekaInputException("A namespace name must have " + NamespaceName.RULE + ".");
         }
         return name;
     }
@@ -158,7 +158,7 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
             end = end < 0 ? path.length() : end;
             if (end > at) {
                 if (segments.size() == MAX_SEGMENTS) {
-                    throw new InvalidEurekaInputException("The path has too many parts.");
+                    throw new InvalidEurekaInputException("The path has more than " + MAX_SEGMENTS + " segments.");
                 }
                 segments.add(path.substring(at, end));
             }

@@ -126,7 +126,7 @@ final class EurekaPeerClient implements AutoCloseable {
             }
             throw new IOException(String.valueOf(cause.getMessage()), cause);
         } catch (TimeoutException timeout) {
-            throw new IOException("no answer in time", timeout);
+            throw new IOException("timed out waiting for the response", timeout);
         }
     }
 
@@ -138,7 +138,7 @@ final class EurekaPeerClient implements AutoCloseable {
                 chunk -> {
                     if (bytes.length() + chunk.length() <= MAX_RESPONSE_BYTES) {
                         bytes.appendBuffer(chunk);
-                    } else if (promise.tryFail("an answer of more than " + MAX_RESPONSE_BYTES)) {
+                    } else if (promise.tryFail("response is larger than " + MAX_RESPONSE_BYTES + " bytes")) {
                         response.request().connection().close();
                     }
                 });

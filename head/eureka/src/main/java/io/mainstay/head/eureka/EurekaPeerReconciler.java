@@ -64,7 +64,7 @@ final class EurekaPeerReconciler {
                     queued += reconcileInstance(local, remote) ? 1 : 0;
                 }
             } catch (InvalidEurekaInputException invalid) {
-                LOG.info("An instance of a peer cannot be taken: {}", invalid.getMessage());
+                LOG.info("Skipping an invalid instance from a Eureka peer: {}", invalid.getMessage());
             }
         }
         return new Result(remoteKeys.size(), imported, queued + enqueueMissing(remoteKeys));

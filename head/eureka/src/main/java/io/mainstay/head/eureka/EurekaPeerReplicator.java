@@ -69,7 +69,7 @@ final class EurekaPeerReplicator {
             if (!inSync) {
                 EurekaPeerReconciler.Result result = reconciler.run();
                 LOG.info(
-                        "The Eureka server {} has {} instances, {} of them new here; {} of ours are told to it",
+                        "Synchronized with Eureka peer {}: it has {} instances, {} imported; {} local instances queued for it",
                         url,
                         result.remoteInstances(),
                         result.imported(),
@@ -84,14 +84,14 @@ final class EurekaPeerReplicator {
         } catch (IOException | InvalidEurekaInputException failure) {
             onFailure(failure);
         } catch (InterruptedException closed) {
-            LOG.debug("The link to the Eureka server {} is closed", url);
+            LOG.debug("Replication to Eureka peer {} stopped", url);
         }
     }
 
     private void onFailure(Exception failure) {
         if (failures == 0) {
             LOG.warn(
-                    "The Eureka server {} does not take what changes here and is tried again: {}",
+                    "Cannot replicate to Eureka peer {}, retrying: {}",
                     url,
                     failure.getMessage());
         }
@@ -130,7 +130,7 @@ final class EurekaPeerReplicator {
             List<EurekaPeerCodec.ItemResult> results = EurekaPeerCodec.parseResults(response.body());
             if (results.size() != items.size()) {
                 throw new IOException(
-                        "%d answers to %d items".formatted(results.size(), items.size()));
+                        "received %d results for a batch of %d items".formatted(results.size(), items.size()));
             }
             responded = true;
             for (int i = 0; i < items.size(); i++) {
@@ -161,13 +161,13 @@ final class EurekaPeerReplicator {
             try {
                 reconciler.adopt(response.entity());
             } catch (InvalidEurekaInputException invalid) {
-                LOG.info("{} sent {} that cannot be taken: {}", url, item.key(), invalid.getMessage());
+                LOG.info("Eureka peer {} sent an invalid registration for {}: {}", url, item.key(), invalid.getMessage());
             }
         } else if (response.status() == 503) {
             outbox.requeue(item.key(), item.entry());
         } else {
             LOG.info(
-                    "{} answered {} to a {} of {}",
+                    "Eureka peer {} returned status {} for {} of {}",
                     url,
                     response.status(),
                     item.action(),

@@ -20,14 +20,14 @@ record EurekaPeerUrl(boolean tls, String host, int port, String path, @Nullable 
         try {
             uri = new URI(url.strip());
         } catch (URISyntaxException holdsCredentials) {
-            throw new IllegalArgumentException(errorMessage("it is not a URL"));
+            throw new IllegalArgumentException(errorMessage("malformed syntax"));
         }
         String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
         if (!scheme.equals("http") && !scheme.equals("https")) {
-            throw new IllegalArgumentException(errorMessage("it begins with neither http nor https"));
+            throw new IllegalArgumentException(errorMessage("the scheme must be http or https"));
         }
         if (uri.getHost() == null) {
-            throw new IllegalArgumentException(errorMessage("it names no host"));
+            throw new IllegalArgumentException(errorMessage("the host is missing"));
         }
         boolean tls = scheme.equals("https");
         int defaultPort = tls ? 443 : 80;
@@ -42,9 +42,9 @@ record EurekaPeerUrl(boolean tls, String host, int port, String path, @Nullable 
     }
 
     private static String errorMessage(String reason) {
-        return "eureka.peers holds a URL that cannot be used: "
+        return "Invalid URL in eureka.peers: "
                 + reason
-                + "; an example is http://user:password@host:8761/eureka/";
+                + " (example: http://user:password@host:8761/eureka/)";
     }
 
     private static String basicAuthHeader(String user) {

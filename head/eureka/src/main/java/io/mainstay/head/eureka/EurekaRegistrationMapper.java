@@ -136,7 +136,7 @@ final class EurekaRegistrationMapper {
         long port = number(document, name + ".$", defaultPort);
         require(
                 port >= 0 && port <= 65_535,
-                "%s is %d; allowed are 0 to 65535".formatted(name, port));
+                "%s is out of range: %d (allowed: 0 to 65535)".formatted(name, port));
         String enabled = document.value(name + ".@enabled");
         return new Endpoint(
                 (int) port, enabled == null ? defaultEnabled : Boolean.parseBoolean(enabled));
@@ -193,7 +193,7 @@ final class EurekaRegistrationMapper {
         try {
             return Long.parseLong(value.strip());
         } catch (NumberFormatException malformed) {
-            throw new InvalidEurekaInputException("%s is not a whole number.".formatted(path), malformed);
+            throw new InvalidEurekaInputException("%s must be an integer.".formatted(path), malformed);
         }
     }
 

@@ -37,7 +37,7 @@ final class EurekaResponseBody {
     Buffer plain() {
         Buffer cached = plain;
         if (cached == null) {
-            cached = gunzip(Check.present(gzipped, "a body without any form"));
+            cached = gunzip(Check.present(gzipped, "response body has neither plain nor gzipped bytes"));
             plain = cached;
         }
         return cached;
@@ -60,7 +60,7 @@ final class EurekaResponseBody {
         return switch (Gzip.decompressTrusted(compressed.getBytes(), size)) {
             case Gzip.Decompressed unpacked -> Buffer.buffer(unpacked.bytes());
             case Gzip.TooLarge _, Gzip.Corrupt _ ->
-                    throw new Check.InvariantViolation("a body that was packed here is broken");
+                    throw new Check.InvariantViolation("cannot decompress a response body that this node compressed");
         };
     }
 }

@@ -72,7 +72,7 @@ final class PercentCoding {
             byte b = source[i];
             if (b == '%') {
                 if (i + 2 >= source.length) {
-                    throw new InvalidEurekaInputException("The address ends within a percent-encoding.");
+                    throw new InvalidEurekaInputException("The URL ends with an incomplete percent-encoding.");
                 }
                 int value = hexDigit(source[i + 1]) << 4 | hexDigit(source[i + 2]);
                 decoded[length++] = (byte) value;
@@ -87,7 +87,7 @@ final class PercentCoding {
     private static int hexDigit(byte digit) throws InvalidEurekaInputException {
         int value = Character.digit(digit, 16);
         if (value < 0) {
-            throw new InvalidEurekaInputException("A % in the address is not followed by two hex digits.");
+            throw new InvalidEurekaInputException("A % in the URL is not followed by two hex digits.");
         }
         return value;
     }

@@ -87,7 +87,7 @@ class EurekaAuthorizationTest {
     }
 
     private static String viewerDeniedMessage() {
-        return "The user VIEWER is a VIEWER and may only read; ADMIN, OPERATOR and SERVICE may register.";
+        return "User 'VIEWER' has role VIEWER, which is read-only; registering requires ADMIN, OPERATOR or SERVICE.";
     }
 
     @Test

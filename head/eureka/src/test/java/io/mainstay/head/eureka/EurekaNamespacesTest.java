@@ -99,7 +99,7 @@ class EurekaNamespacesTest {
             assertThat(head.json(path).body()).as("for who wants JSON").isEmpty();
             HttpResponse<String> response = head.send("GET", path);
             assertThat(response.statusCode()).isEqualTo(400);
-            assertThat(response.body()).startsWith("A namespace has 1 to 64 letters");
+            assertThat(response.body()).startsWith("A namespace name must have 1 to 64 letters");
         }
     }
 
@@ -130,8 +130,8 @@ class EurekaNamespacesTest {
                             head.send(method, outside + "apps/SHOP/s1", credentials);
                     assertThat(response.statusCode()).isEqualTo(403);
                     assertThat(response.body())
-                            .startsWith("The user shop is bound to team-a, team-b and has no part")
-                            .contains("/ns/{namespace}/eureka/");
+                            .startsWith("User 'shop' is not authorized for namespace")
+                            .contains("(allowed: team-a, team-b)", "/ns/{namespace}/eureka/");
                 }
                 assertThat(
                                 head.send(
@@ -153,7 +153,7 @@ class EurekaNamespacesTest {
                     head.registerAt(
                             "/ns/team-a/eureka/peerreplication/batch/", "{\"replicationList\":[]}");
             assertThat(response.statusCode()).isEqualTo(404);
-            assertThat(response.body()).contains("default only");
+            assertThat(response.body()).contains("only for namespace 'default'");
         }
     }
 

@@ -69,7 +69,7 @@ final class ClientCertificateResolver {
                 String encoded = Base64.getEncoder().encodeToString(certificate.getEncoded());
                 fields.add(HEADER, ":" + encoded + ":");
             } catch (CertificateEncodingException e) {
-                throw new IllegalStateException("a certificate that was read", e);
+                throw new IllegalStateException("Cannot encode a client certificate that was already parsed", e);
             }
         }
     }

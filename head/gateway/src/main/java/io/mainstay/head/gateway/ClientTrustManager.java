@@ -62,7 +62,7 @@ final class ClientTrustManager extends X509ExtendedTrustManager {
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException(e);
         }
-        throw new IllegalStateException("this JDK has no trust manager for X.509");
+        throw new IllegalStateException("This JDK has no X.509 trust manager");
     }
 
     private void checkNotRevoked(X509Certificate[] chain) throws CertificateException {
@@ -71,7 +71,7 @@ final class ClientTrustManager extends X509ExtendedTrustManager {
                 if (crl.getIssuerX500Principal().equals(certificate.getIssuerX500Principal())
                         && crl.isRevoked(certificate)) {
                     throw new CertificateException(
-                            "the certificate of " + certificate.getSubjectX500Principal() + " is revoked");
+                            "Certificate of " + certificate.getSubjectX500Principal() + " is revoked");
                 }
             }
         }
@@ -117,7 +117,7 @@ final class ClientTrustManager extends X509ExtendedTrustManager {
     }
 
     private static CertificateException serverCheckUnsupported() {
-        return new CertificateException("these authorities are those of clients");
+        return new CertificateException("This trust manager verifies client certificates only");
     }
 
     @Override

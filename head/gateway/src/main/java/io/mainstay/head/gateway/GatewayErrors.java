@@ -17,7 +17,7 @@ final class GatewayErrors {
     }
 
     static DirectResponse noRoute(String method, String path) {
-        return of(404, "no-route", "no route fits " + method + " " + path, null);
+        return of(404, "no-route", "No route matches " + method + " " + path, null);
     }
 
     /// @param target the service and its instance, as far as one was asked

@@ -195,11 +195,11 @@ final class GatewayHead implements Head {
             boolean wasClosed = endpoints.isEmpty();
             open();
             if (wasClosed && !endpoints.isEmpty()) {
-                LOG.info("the gateway listens: {}", endpoints.stream().map(Endpoint::url).toList());
+                LOG.info("Gateway is listening on {}", endpoints.stream().map(Endpoint::url).toList());
             }
             preconnect();
         } catch (PortUnavailableException e) {
-            LOG.error("The gateway has routes and cannot listen: {}", e.getMessage());
+            LOG.error("Gateway has routes but cannot open its port: {}", e.getMessage());
         }
     }
 

@@ -20,8 +20,8 @@ public final class GatewayHeadFactory implements HeadFactory {
             new HeadPort(
                     "gateway",
                     8000,
-                    "HTTP to services by the gateway's routes; opens with the first route");
-    static final HeadPort SECURE = new HeadPort("gateway-tls", 8443, "the same over TLS", true);
+                    "HTTP gateway that routes requests to services; opens with the first route");
+    static final HeadPort SECURE = new HeadPort("gateway-tls", 8443, "HTTP gateway over TLS", true);
 
     private static final Setting MAX_CONNECTIONS =
             Setting.number(
@@ -30,56 +30,56 @@ public final class GatewayHeadFactory implements HeadFactory {
                     "connections",
                     1,
                     1_000_000,
-                    "Connections of clients that the gateway has at once; one more is closed.");
+                    "Maximum number of concurrent client connections to the gateway. Further connections are closed.");
 
     static final Setting ACCESS_LOG =
             Setting.of(
                     Setting.Type.SWITCH,
                     "gateway.access-log",
                     "false",
-                    "Whether the log has a line for each request of the gateway.");
+                    "Log one line for each gateway request.");
 
     private static final Setting CERTIFICATES =
             Setting.of(
                     Setting.Type.PATH,
                     SniCertificateStore.KEY,
                     "",
-                    "Folder with certificates of the gateway's names: NAME.crt and NAME.key, or folders as certbot and Kubernetes write them. Clients get the one that bears the name they ask for; changed files are taken within seconds.");
+                    "Directory with the gateway's server certificates: NAME.crt and NAME.key, or subdirectories as certbot and Kubernetes write them. The certificate is selected by SNI host name. Changed files are reloaded within seconds.");
 
     static final Setting ZONE =
             Setting.of(
                     Setting.Type.TEXT,
                     "gateway.zone",
                     "",
-                    "Zone of this node, for routes that ask instances of the same zone first.");
+                    "Zone of this node, for routes that prefer instances in the same zone.");
 
     static final Setting SERVICE_CA =
             Setting.of(
                     Setting.Type.CERTIFICATE,
                     "gateway.service-ca",
                     "",
-                    "PEM file with certificates that sign those of services, beside the ones that Java trusts.");
+                    "PEM file with CA certificates for verifying upstream services, in addition to Java's trust store.");
 
     static final Setting SERVICE_CERTIFICATES =
             Setting.of(
                     Setting.Type.PATH,
                     "gateway.service-certificates",
                     "",
-                    "Folder with certificates that the gateway shows to services: NAME.crt and NAME.key, for routes with the metadata client-certificate: NAME.");
+                    "Directory with client certificates that the gateway presents to services: NAME.crt and NAME.key, for routes with the metadata client-certificate: NAME.");
 
     static final Setting CLIENT_CA =
             Setting.of(
                     Setting.Type.CERTIFICATE,
                     "gateway-tls.client-ca",
                     "",
-                    "PEM file with certificates that sign those of clients. With it the port asks clients for theirs; who has none is let in, unless a route wants to know who calls.");
+                    "PEM file with CA certificates for verifying clients. If set, the port requests client certificates. A client without one is still accepted, unless the route requires authentication.");
 
     static final Setting CLIENT_REVOKED =
             Setting.of(
                     Setting.Type.PATH,
                     "gateway-tls.client-revoked",
                     "",
-                    "With gateway-tls.client-ca: PEM file with lists of the certificates that those authorities have revoked. A changed file is taken within seconds.");
+                    "PEM file with the certificate revocation lists (CRLs) of the CAs in gateway-tls.client-ca. A changed file is reloaded within seconds.");
 
     @Override
     public List<HeadPort> ports() {
@@ -116,11 +116,11 @@ public final class GatewayHeadFactory implements HeadFactory {
         Gateway gateway = context.services().get(Gateway.class);
         context.meters()
                 .gauge(
-                        Metric.of("mainstay.gateway.clients", "connections of clients"),
+                        Metric.of("mainstay.gateway.clients", "Open client connections"),
                         head::clientCount);
         context.meters()
                 .gauge(
-                        Metric.of("mainstay.gateway.running", "requests under way"),
+                        Metric.of("mainstay.gateway.running", "Requests in flight"),
                         () -> sum(gateway, route -> route.metrics().inFlight()));
         for (int statusClass = 1; statusClass <= 5; statusClass++) {
             int digit = statusClass;
@@ -128,18 +128,18 @@ public final class GatewayHeadFactory implements HeadFactory {
                     .counter(
                             Metric.of(
                                             "mainstay.gateway.requests",
-                                            "requests by the status of their answers")
+                                            "Requests by response status class")
                                     .withLabel("status", digit + "xx"),
                             () -> sum(gateway, route -> route.metrics().responses(digit)));
         }
         context.meters()
                 .counter(
-                        Metric.of("mainstay.gateway.request.time", "time of all requests together")
+                        Metric.of("mainstay.gateway.request.time", "Total duration of all requests")
                                 .withUnit("seconds"),
                         () -> sum(gateway, route -> route.metrics().totalSeconds()));
         context.meters()
                 .counter(
-                        Metric.of("mainstay.gateway.retries", "requests that were sent once more"),
+                        Metric.of("mainstay.gateway.retries", "Retried requests"),
                         () -> sum(gateway, route -> route.metrics().retries()));
     }
 

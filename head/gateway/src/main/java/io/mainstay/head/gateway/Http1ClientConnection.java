@@ -109,7 +109,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     ChannelHandlerContext context() {
-        return io.mainstay.common.Check.present(context, "a connection without a channel");
+        return io.mainstay.common.Check.present(context, "connection has no channel");
     }
 
     ByteBufAllocator allocator() {
@@ -256,7 +256,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     public long onHead(byte[] bytes, int end) throws BadMessageException {
         RequestHead head = RequestHead.parse(bytes, end);
         InetSocketAddress from =
-                io.mainstay.common.Check.present(remote, "a client without an address");
+                io.mainstay.common.Check.present(remote, "client has no remote address");
         int port =
                 context().channel().localAddress() instanceof InetSocketAddress local
                         ? local.getPort()
@@ -272,7 +272,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
                         port,
                         resources.clock().wallMs());
         host = request.host();
-        EventLoopResources loopResources = io.mainstay.common.Check.present(loop, "a connection without a loop");
+        EventLoopResources loopResources = io.mainstay.common.Check.present(loop, "connection has no event loop");
         request.randomValue(loopResources.random().nextDouble());
         requestDone = false;
         discardedBytes = 0;

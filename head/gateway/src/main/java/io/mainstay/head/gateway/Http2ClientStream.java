@@ -136,7 +136,7 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
     }
 
     ChannelHandlerContext context() {
-        return io.mainstay.common.Check.present(context, "a stream without a channel");
+        return io.mainstay.common.Check.present(context, "stream has no channel");
     }
 
     @Override

@@ -107,7 +107,7 @@ final class JwksCache implements TokenValidator, AutoCloseable {
             String address = source.startsWith("issuer:") ? discoverJwksUri(source.substring(7)) : source;
             entries.put(source, new CacheEntry(JwkSet.of(get(address)), started.fetchStartNanos, started.fetched));
         } catch (IOException | IllegalArgumentException unusable) {
-            LOG.warn("The keys for tokens from {} cannot be had: {}", source, unusable.toString());
+            LOG.warn("Cannot fetch token signing keys from {}: {}", source, unusable.toString());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } finally {
@@ -121,7 +121,7 @@ final class JwksCache implements TokenValidator, AutoCloseable {
                 new String(get(base + "/.well-known/openid-configuration"), StandardCharsets.UTF_8);
         Matcher uri = JWKS_URI.matcher(text);
         if (!uri.find()) {
-            throw new IOException(issuer + " does not name its keys");
+            throw new IOException(issuer + " has no jwks_uri in its OpenID configuration");
         }
         return uri.group(1).replace("\\/", "/");
     }
@@ -136,7 +136,7 @@ final class JwksCache implements TokenValidator, AutoCloseable {
                 client.send(request, HttpResponse.BodyHandlers.ofInputStream());
         try (InputStream body = response.body()) {
             if (response.statusCode() != 200) {
-                throw new IOException(address + " answered with " + response.statusCode());
+                throw new IOException(address + " responded with status " + response.statusCode());
             }
             return body.readNBytes(MAX_BYTES);
         }

@@ -107,7 +107,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         RouteContext next = new RouteContext(route, call);
         routeContext = next;
         if (failure == null && router.shedding().shouldShed(route.priority(), resources.requestsInFlight().get())) {
-            UpstreamFailure shed = new UpstreamFailure(Cause.SHED, "is not asked: the gateway has too much to do");
+            UpstreamFailure shed = new UpstreamFailure(Cause.SHED, "was not called: the gateway is overloaded");
             onUpstreamFailure(shed);
             return;
         }
@@ -167,7 +167,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
                     GatewayErrors.of(
                             400,
                             "bad-request",
-                            "the rewritten path has a segment '.' or '..'",
+                            "Rewritten path contains a '.' or '..' segment",
                             current.route().id()));
         } else {
             send(current, url);
@@ -190,7 +190,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
 
     private void forward(String path, @Nullable String failure) {
         if (++forwards > MAX_FORWARDS) {
-            fail(new UpstreamFailure(Cause.LOOP, "forwards to itself"));
+            fail(new UpstreamFailure(Cause.LOOP, "is part of a forwarding loop"));
             return;
         }
         if (!path.equals("/") && !path.isEmpty()) {
@@ -215,7 +215,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
                         breakerFilter,
                         new UpstreamFailure(
                                 Cause.OPEN_CIRCUIT,
-                                "has failed too often and is left alone for a while"));
+                                "was not called: its circuit breaker is open after too many failures"));
                 return;
             }
             current.setBreaker(breaker);
@@ -233,7 +233,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         UpstreamDispatcher dispatcher = current.dispatcher();
         if (!finished && dispatcher != null && !writer.hasStarted()) {
             dispatcher.abort();
-            onUpstreamFailure(new UpstreamFailure(Cause.TIMEOUT, "did not answer within " + timeoutMs + " ms"));
+            onUpstreamFailure(new UpstreamFailure(Cause.TIMEOUT, "did not respond within " + timeoutMs + " ms"));
         }
     }
 
@@ -386,7 +386,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
             onClientWritabilityChanged(true);
         } else if (!finished) {
             finished = true;
-            recordLocalResponse(GatewayErrors.of(499, "client-gone", "the client was gone", null));
+            recordLocalResponse(GatewayErrors.of(499, "client-gone", "Client disconnected", null));
             resources.requestsInFlight().decrementAndGet();
             responseHandler.close();
             if (routeContext != null) {

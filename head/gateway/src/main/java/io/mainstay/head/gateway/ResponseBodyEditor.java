@@ -19,7 +19,7 @@ final class ResponseBodyEditor {
     /// Of a body, both as received and decompressed.
     static final int MAX_BYTES = 8 << 20;
 
-    static final String TOO_LARGE = "sent more than can be changed, " + MAX_BYTES + " bytes";
+    static final String TOO_LARGE = "sent a body larger than the body filters' limit of " + MAX_BYTES + " bytes";
 
     /// The message says what the service did, without a subject.
     static final class UnreadableBodyException extends Exception {
@@ -46,7 +46,7 @@ final class ResponseBodyEditor {
         if (response.status() == 206
                 && (hasPrefix(response, "content-range", "bytes")
                         || hasPrefix(response, "content-type", "multipart/byteranges"))) {
-            throw new UnreadableBodyException("sent a byte range, which cannot be changed");
+            throw new UnreadableBodyException("sent a byte range, which body filters cannot process");
         }
         byte[] bytes = body;
         for (String encoding : response.fields().listValues("content-encoding").reversed()) {
@@ -56,7 +56,7 @@ final class ResponseBodyEditor {
         for (ResponseBodyFilter change : changes) {
             bytes = change.transform(call, bytes);
             if (bytes == null) {
-                throw new UnreadableBodyException("sent what is no JSON");
+                throw new UnreadableBodyException("sent a body that is not valid JSON");
             }
         }
         return bytes;
@@ -73,7 +73,7 @@ final class ResponseBodyEditor {
         }
         if (!List.of("gzip", "x-gzip", "deflate").contains(encoding)) {
             throw new UnreadableBodyException(
-                    "sent a Content-Encoding that cannot be changed, allowed: gzip, deflate");
+                    "sent a Content-Encoding that body filters do not support (allowed: gzip, deflate)");
         }
         InputStream compressed = new ByteArrayInputStream(body);
         try (InputStream in =

@@ -233,7 +233,7 @@ final class ResponseFilterChain implements AutoCloseable {
     private String recordBadResponse(String error) {
         if (recorder != null) {
             recorder.onGatewayError(
-                    true, GatewayErrors.of(502, "bad-answer", "the service " + error, route.id()));
+                    true, GatewayErrors.of(502, "bad-answer", "The service " + error, route.id()));
         }
         return error;
     }
@@ -279,9 +279,9 @@ final class ResponseFilterChain implements AutoCloseable {
                     GatewayErrors.of(
                             409,
                             "answer-not-kept",
-                            "the first request with this key was answered with status "
+                            "The first request with this idempotency key received status "
                                     + status
-                                    + "; its body was too large to be kept",
+                                    + ", but its response body was too large to store",
                             route.id()));
         }
     }
@@ -294,7 +294,7 @@ final class ResponseFilterChain implements AutoCloseable {
                     GatewayErrors.of(
                             502,
                             "connection-closed",
-                            "the service closed the connection within its answer",
+                            "The service closed the connection in the middle of its response",
                             route.id()));
         }
     }

@@ -115,7 +115,7 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
                     }
                 }
             } catch (IOException e) {
-                LOG.error("{}: {} cannot be read: {}", KEY, directory, e.toString());
+                LOG.error("{}: cannot read directory {}: {}", KEY, directory, e.toString());
                 // What was read stays.
                 return List.copyOf(entries.keySet());
             }
@@ -158,13 +158,13 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
             }
             SslContext context = builder.build();
             List<String> names = dnsNames(pair.chain().getFirst());
-            LOG.info("TLS of the gateway: {} for {}", keys.certificate(), names);
+            LOG.info("Loaded gateway TLS certificate {} for {}", keys.certificate(), names);
             return new Entry(stamp, names, context);
         } catch (TlsKeyMaterial.InvalidFileException | SSLException | CertificateParsingException e) {
             LOG.error(
                     "{}{}",
                     e.getMessage(),
-                    previous == null ? "" : "; the certificate that was read before stays");
+                    previous == null ? "" : "; keeping the previously loaded certificate");
             return new Entry(
                     stamp,
                     previous == null ? List.of() : previous.hostNames,
@@ -208,6 +208,6 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
             found = current.byHostName.get("*" + name.substring(name.indexOf('.')));
         }
         SslContext context = found == null ? current.defaultContext : found;
-        return io.mainstay.common.Check.present(context, "a port for TLS without a certificate");
+        return io.mainstay.common.Check.present(context, "TLS port has no certificate");
     }
 }

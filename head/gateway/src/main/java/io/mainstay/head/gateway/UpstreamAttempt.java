@@ -90,7 +90,7 @@ final class UpstreamAttempt implements UpstreamListener {
             abort();
             connection = null;
             dispatcher.onAttemptFailed(
-                    new UpstreamFailure(Cause.TIMEOUT, "did not answer within " + timeoutMs + " ms"), this);
+                    new UpstreamFailure(Cause.TIMEOUT, "did not respond within " + timeoutMs + " ms"), this);
         }
     }
 

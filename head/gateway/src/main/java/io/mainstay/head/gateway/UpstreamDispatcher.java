@@ -143,7 +143,7 @@ final class UpstreamDispatcher {
         BackendInstance next =
                 resources.balancer().choose(spec.url, spec.route.balance(), spec.request, tried);
         if (next == null) {
-            fail(new UpstreamFailure(Cause.NO_INSTANCE, "has no instance that is up"));
+            fail(new UpstreamFailure(Cause.NO_INSTANCE, "has no instance with status UP"));
         } else {
             dispatch(next, false);
         }

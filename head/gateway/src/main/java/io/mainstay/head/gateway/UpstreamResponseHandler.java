@@ -44,7 +44,7 @@ final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandle
         CircuitBreakerFilter breakerFilter = routeContext.route().breaker();
         if (breakerFilter != null && breakerFilter.statuses().contains(head.status())) {
             routeContext.abortUpstream();
-            onFailure(new UpstreamFailure(Cause.BAD_RESPONSE, "answered with status " + head.status()));
+            onFailure(new UpstreamFailure(Cause.BAD_RESPONSE, "responded with status " + head.status()));
             return;
         }
         exchange.discardRequestBody();

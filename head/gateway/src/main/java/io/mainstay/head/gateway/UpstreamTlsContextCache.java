@@ -96,7 +96,7 @@ final class UpstreamTlsContextCache {
         String key = GatewayHeadFactory.SERVICE_CERTIFICATES.key();
         TlsKeyFiles files = files(certificate);
         if (files == null) {
-            throw new IOException("no " + key + " is set");
+            throw new IOException("the setting " + key + " is missing");
         }
         try {
             return TlsKeyMaterial.read(key, key, files);

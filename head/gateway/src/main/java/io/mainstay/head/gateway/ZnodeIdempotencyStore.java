@@ -86,7 +86,7 @@ final class ZnodeIdempotencyStore implements IdempotencyStore {
     public CompletableFuture<Claim> claim(String id, String fingerprint, long ttlMs, long waitMs) {
         CompletableFuture<Claim> claim = new CompletableFuture<>();
         if (coordination.tree().dataBytes() > MAX_TREE_BYTES) {
-            claim.complete(new Claim.Unknown("there are too many kept answers"));
+            claim.complete(new Claim.Unknown("too many responses are stored"));
         } else {
             create(id, fingerprint, ttlMs, clock.nanoTime() + waitMs * 1_000_000, claim, true);
         }
@@ -159,12 +159,12 @@ final class ZnodeIdempotencyStore implements IdempotencyStore {
         write(
                 id,
                 new ZnodeChange.SetData(path(id), new Entry(fingerprint, response).bytes(), -1),
-                "keep the answer");
+                "store the response");
     }
 
     @Override
     public void release(String id) {
-        write(id, new ZnodeChange.Delete(path(id), -1), "give the key free");
+        write(id, new ZnodeChange.Delete(path(id), -1), "release the idempotency key");
     }
 
     private void write(String id, ZnodeChange change, String action) {
@@ -177,7 +177,7 @@ final class ZnodeIdempotencyStore implements IdempotencyStore {
                     CoordinationError error = GatewayZnodes.firstError(outcome);
                     if (error != null) {
                         LOG.warn(
-                                "The gateway could not {} of the request {}: {}. Those that repeat it hear that it is still running",
+                                "Gateway failed to {} of request {}: {}. Repeats of the request will be rejected as still in progress",
                                 action,
                                 id,
                                 error);

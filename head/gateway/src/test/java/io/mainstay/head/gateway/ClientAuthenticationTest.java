@@ -102,8 +102,8 @@ class ClientAuthenticationTest {
     void signatureCoversTheBody() throws Exception {
         String body = "hello";
         assertThat(signed("s3", body, body, 0)).startsWith("HTTP/1.1 200").endsWith("hello");
-        assertThat(signed("s4", body, body, 0)).contains("the signature is wrong");
-        assertThat(signed("s3", body, "jello", 0)).contains("Digest is not that of the body");
+        assertThat(signed("s4", body, body, 0)).contains("request signature is invalid");
+        assertThat(signed("s3", body, "jello", 0)).contains("Digest header does not match the request body");
         assertThat(signed("s3", body, body, 600)).contains("five minutes");
         assertThat(get("/signed", basic("bob:pass:word"))).startsWith("HTTP/1.1 401");
         assertThat(

@@ -38,7 +38,7 @@ class ClientTrustManagerTest {
         keys.revoke("ann", ann.getSerialNumber().toString(), revoked);
         assertThatThrownBy(() -> check(authority, revoked, ann))
                 .isInstanceOf(CertificateException.class)
-                .hasMessage("the certificate of CN=ann is revoked");
+                .hasMessage("Certificate of CN=ann is revoked");
         assertThat(port.reload()).isTrue();
         assertThat(port.map("localhost")).isNotSameAs(before);
 
@@ -46,7 +46,7 @@ class ClientTrustManagerTest {
         assertThatThrownBy(() -> check(authority, revoked, ann))
                 .isInstanceOf(TlsKeyMaterial.InvalidFileException.class)
                 .hasMessageStartingWith("gateway-tls.client-revoked: ")
-                .hasMessageEndingWith("holds a list of CN=bob, which is no authority here");
+                .hasMessageEndingWith("contains a revocation list from CN=bob, which is not a trusted CA");
     }
 
     private static void check(Path authority, Path revoked, X509Certificate client)

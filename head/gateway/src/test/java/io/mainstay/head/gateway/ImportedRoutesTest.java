@@ -183,7 +183,7 @@ class ImportedRoutesTest {
                         - {uri: "${A}", predicates: [Path=/login], metadata: {require-token: false}}
                         - {uri: "${A}"}
                         """);
-        assertThat(notes).contains("every route now needs a token");
+        assertThat(notes).contains("every route now requires a token");
         assertThat(List.of(get("/login"), get("/stock"))).containsExactly("A /login", "401");
     }
 

@@ -82,19 +82,19 @@ class JwtAuthenticationTest {
             assertThat(send(gateway, "")).startsWith("HTTP/1.1 401").contains("token-missing");
             assertThat(send(gateway, "Basic YTpi")).contains("token-missing");
             assertThat(send(gateway, "Bearer " + token(others, head, good)))
-                    .contains("signature is wrong");
+                    .contains("signature is invalid");
             assertThat(
                             send(
                                     gateway,
                                     "Bearer " + token(keys, head, good.replace("4000000000", "1"))))
                     .contains("has expired");
             assertThat(send(gateway, "Bearer " + token(keys, head, good.replace("shop", "bank"))))
-                    .contains("for somebody else");
+                    .contains("audience is not accepted");
             assertThat(
                             send(
                                     gateway,
                                     "Bearer " + token(keys, head, good.replace("//issuer", "//x"))))
-                    .contains("another issuer");
+                    .contains("issuer is not accepted");
             for (String algorithm : new String[] {"none", "HS256", "ES256", "RS257"}) {
                 assertThat(
                                 send(

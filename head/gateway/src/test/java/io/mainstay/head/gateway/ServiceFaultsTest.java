@@ -104,7 +104,7 @@ class ServiceFaultsTest {
                 .startsWith("HTTP/1.1 502 ")
                 .contains(
                         "\"code\":\"connection-refused\"",
-                        "http://127.0.0.1:" + dead + " takes no connections",
+                        "http://127.0.0.1:" + dead + " refused the connection or is unreachable",
                         "\"route\":\"dead\"");
         assertThat(gateway.sendAndRead(GET.replace("/x", "/none"), 1))
                 .startsWith("HTTP/1.1 503 ")
@@ -130,7 +130,7 @@ class ServiceFaultsTest {
         gateway.route("all", hanging.url(), "@response-timeout=200");
         assertThat(gateway.sendAndRead(GET, 1))
                 .startsWith("HTTP/1.1 504 ")
-                .contains("did not answer within 200 ms");
+                .contains("did not respond within 200 ms");
         over.countDown();
     }
 

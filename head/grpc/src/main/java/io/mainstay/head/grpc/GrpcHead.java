@@ -44,9 +44,9 @@ public final class GrpcHead implements Head {
                 logRecord -> {
                     Throwable cause = logRecord.getThrown();
                     LOG.info(
-                            "Closed a connection of the streaming protocol: {}",
+                            "Closed a gRPC connection: {}",
                             cause instanceof Http2Exception
-                                    ? "what came is not HTTP/2, or breaks its rules"
+                                    ? "the client did not send valid HTTP/2"
                                     : cause == null ? "" : cause.getClass().getSimpleName());
                     return false;
                 });

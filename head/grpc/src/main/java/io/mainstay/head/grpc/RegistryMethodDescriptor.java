@@ -35,7 +35,7 @@ final class RegistryMethodDescriptor {
 
         @Override
         public byte[] parse(InputStream stream) {
-            throw new UnsupportedOperationException("a node sends these");
+            throw new UnsupportedOperationException("The server only sends these frames and never parses them");
         }
     }
 

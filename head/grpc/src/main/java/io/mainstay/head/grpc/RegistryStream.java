@@ -157,11 +157,11 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
                                             .keySet()));
             case HELLO ->
                     throw new FrameRejectedException(
-                            Status.INVALID_ARGUMENT, "Hello is the first frame and no other.");
+                            Status.INVALID_ARGUMENT, "Hello is allowed only as the first frame.");
             case FRAME_NOT_SET ->
                     throw new FrameRejectedException(
                             Status.INVALID_ARGUMENT,
-                            "A frame is empty or of a kind that this node does not know.");
+                            "The frame is empty or has a type that this node does not support.");
         }
     }
 
@@ -175,7 +175,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
                             requestId,
                             new ChangeOutcome.Rejected(
                                     ChangeOutcome.Reason.LIMIT,
-                                    "A process registers at most %d instances."
+                                    "A client process can register at most %d instances."
                                             .formatted(GrpcLimits.MAX_INSTANCES))));
             return;
         }
@@ -186,7 +186,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         if (!mayRegister) {
             throw new FrameRejectedException(
                     Status.PERMISSION_DENIED,
-                    "The user of these credentials may only read; ADMIN, OPERATOR and SERVICE may register.");
+                    "This user has read-only access; registering requires the role ADMIN, OPERATOR or SERVICE.");
         }
     }
 
@@ -198,7 +198,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         String service = upper(request.getService());
         if (service.isBlank() || service.length() > 256) {
             throw new FrameRejectedException(
-                    Status.INVALID_ARGUMENT, "A service has a name of 1 to 256 characters.");
+                    Status.INVALID_ARGUMENT, "A service name must have 1 to 256 characters.");
         }
         InstanceSelector selector =
                 InstanceSelector.of(
@@ -217,7 +217,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         if (subscriptions.size() >= GrpcLimits.MAX_SUBSCRIPTIONS) {
             throw new FrameRejectedException(
                     Status.RESOURCE_EXHAUSTED,
-                    "A stream subscribes to at most %d services."
+                    "A stream can subscribe to at most %d services."
                             .formatted(GrpcLimits.MAX_SUBSCRIPTIONS));
         }
         long knownRevision = sameCluster ? request.getKnownRevision() : 0;
@@ -234,7 +234,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
     private static FrameRejectedException tooManySelectors(String service) {
         return new FrameRejectedException(
                 Status.RESOURCE_EXHAUSTED,
-                "The service %s has subscribers with %d different selectors, the most that a node takes."
+                "Subscription rejected: service %s has reached the limit of %d different selectors per node."
                         .formatted(service, PushEngine.MAX_SELECTORS));
     }
 
@@ -244,7 +244,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
 
     private void handleHello(ClientFrame frame) {
         if (frame.getFrameCase() != ClientFrame.FrameCase.HELLO) {
-            close(Status.INVALID_ARGUMENT.withDescription("The first frame is Hello."));
+            close(Status.INVALID_ARGUMENT.withDescription("The first frame must be Hello."));
             return;
         }
         Hello hello = frame.getHello();
@@ -266,14 +266,14 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
             case AuthResult.Denied denied ->
                     close(
                             Status.UNAUTHENTICATED.withDescription(
-                                    "This node has users: send the credentials of one as metadata 'authorization'."));
+                                    "Authentication required: send valid credentials in the 'authorization' metadata."));
             case AuthResult.NeedsFullCheck unsure -> closeAsBusy();
             case AuthResult.Unavailable unavailable -> closeAsBusy();
         }
     }
 
     private void closeAsBusy() {
-        close(Status.UNAVAILABLE.withDescription("Too many passwords are being checked; try again."));
+        close(Status.UNAVAILABLE.withDescription("Too many password checks are pending; try again."));
     }
 
     private void openSession(Hello hello, ClientPrincipal principal) throws FrameRejectedException {
@@ -313,7 +313,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         if (opened == null) {
             throw new FrameRejectedException(
                     Status.RESOURCE_EXHAUSTED,
-                    "This node has %d clients, the most it takes."
+                    "Session rejected: this node has reached its limit of %d clients."
                             .formatted(context.sessions().count()));
         }
         session = opened;
@@ -349,12 +349,11 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
     }
 
     private static String wrongNamespaceMessage(ClientPrincipal principal, String namespace) {
-        return "The user %s is bound to %s and has no part in the namespace %s."
-                .formatted(principal.displayName(), String.join(", ", principal.namespaces()), namespace);
+        return "User '%s' is not authorized for namespace '%s' (allowed: %s)".formatted(principal.displayName(), namespace, String.join(", ", principal.namespaces()));
     }
 
     private static String messagingOnlyMessage(ClientPrincipal principal) {
-        return "The user %s is a %s and may use messaging only."
+        return "User '%s' has the role %s, which allows messaging only."
                 .formatted(principal.displayName(), principal.role());
     }
 
@@ -367,7 +366,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
                         case AuthResult.Denied denied ->
                                 close(
                                         Status.UNAUTHENTICATED.withDescription(
-                                                "The credentials of this stream are not good any more."));
+                                                "The credentials of this stream are no longer valid."));
                         // The next tick asks again.
                         case AuthResult.NeedsFullCheck unsure -> {}
                         case AuthResult.Unavailable unavailable -> {}
@@ -390,7 +389,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         } else if (mayRegister && !mayRegisterNow) {
             close(
                     Status.PERMISSION_DENIED.withDescription(
-                            "The user %s may only read from now on.".formatted(principal.displayName())));
+                            "User '%s' now has read-only access.".formatted(principal.displayName())));
         } else {
             mayRegister = mayRegisterNow;
         }
@@ -434,14 +433,14 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
 
     @Override
     public void onReplaced() {
-        close(Status.ABORTED.withDescription("The client came back over another connection."));
+        close(Status.ABORTED.withDescription("The client resumed its session on another connection."));
     }
 
     /// Ends a stream that has not said hello in time.
     void onHelloTimeout() {
         close(
                 Status.DEADLINE_EXCEEDED.withDescription(
-                        "Hello did not come within %d s.".formatted(GrpcLimits.HELLO_TIMEOUT_MS / 1_000)));
+                        "No Hello frame received within %d s.".formatted(GrpcLimits.HELLO_TIMEOUT_MS / 1_000)));
     }
 
     private synchronized void close(Status status) {
@@ -450,7 +449,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         }
         closed = true;
         if (!status.isOk()) {
-            LOG.info("Ended the stream of {}: {}", clientName, status.getDescription());
+            LOG.info("Closed the gRPC stream of {}: {}", clientName, status.getDescription());
         }
         call.close(status, new Metadata());
     }

@@ -23,7 +23,7 @@ record ValidatedHello(String clientId, String displayName, String namespace, Reg
                         : hello.getNamespace();
         if (!NamespaceName.isValid(namespace)) {
             throw new FrameRejectedException(
-                    Status.INVALID_ARGUMENT, "A namespace has " + NamespaceName.RULE + ".");
+                    Status.INVALID_ARGUMENT, "A namespace must have " + NamespaceName.RULE + ".");
         }
         LeaseTerms defaults = RegistrySessionTerms.DEFAULT.lease();
         int interval =
@@ -62,7 +62,7 @@ record ValidatedHello(String clientId, String displayName, String namespace, Reg
                 || value.chars().anyMatch(Character::isISOControl)) {
             throw new FrameRejectedException(
                     Status.INVALID_ARGUMENT,
-                    "%s has %d to %d characters, none of them a control character."
+                    "%s must have %d to %d characters and no control characters."
                             .formatted(name, min, max));
         }
         return value;
@@ -73,7 +73,7 @@ record ValidatedHello(String clientId, String displayName, String namespace, Reg
         if (value < min || value > max) {
             throw new FrameRejectedException(
                     Status.INVALID_ARGUMENT,
-                    "%s is %s; allowed are %d to %d."
+                    "%s is %s; the allowed range is %d to %d."
                             .formatted(name, Integer.toUnsignedString(value), min, max));
         }
         return value;

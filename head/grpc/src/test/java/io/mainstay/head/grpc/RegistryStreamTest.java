@@ -319,12 +319,12 @@ class RegistryStreamTest {
         for (int i = 0; i < 101; i++) {
             zones.addZones("z" + i);
         }
-        assertSelectorRejected("number of zones is 101; allowed are 0 to 100", zones);
+        assertSelectorRejected("number of zones is 101; the allowed range is 0 to 100", zones);
         assertSelectorRejected(
                 "zone has 300 characters; at most 256",
                 Selector.newBuilder().addZones("z".repeat(300)));
         assertSelectorRejected(
-                "size of the labels in bytes is 5001; allowed are 0 to 4096",
+                "size of the labels in bytes is 5001; the allowed range is 0 to 4096",
                 Selector.newBuilder().putLabels("x", "y".repeat(5_000)));
         assertSelectorRejected("control character", Selector.newBuilder().addZones("a\u0001"));
     }
@@ -386,7 +386,7 @@ class RegistryStreamTest {
             own.hello(Hello.newBuilder().setClientId("a").setNamespace("team-a"));
             other.send(frame(Hello.newBuilder().setClientId("a").setNamespace("team-b")));
             assertThat(other.status().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
-            assertThat(other.status().getDescription()).contains("bound to team-a");
+            assertThat(other.status().getDescription()).contains("allowed: team-a");
         }
     }
 
@@ -395,7 +395,7 @@ class RegistryStreamTest {
         try (GrpcRegistryTestClient before = client()) {
             before.hello("before");
             user("root", Role.ADMIN);
-            assertClosedWith(before, Status.Code.UNAUTHENTICATED, "not good any more");
+            assertClosedWith(before, Status.Code.UNAUTHENTICATED, "no longer valid");
         }
         for (String name : List.of("removed", "password", "bound", "reader", "steady")) {
             user(name, Role.SERVICE);
@@ -415,15 +415,15 @@ class RegistryStreamTest {
                     reader.hello(Hello.newBuilder().setClientId("reader").setGraceMs(60_000));
             assertThat(reader.register("orders", "r").getCode()).isEqualTo(Result.Code.DONE);
             applyChange(done -> node.access.removeUser("removed", done));
-            assertClosedWith(removed, Status.Code.UNAUTHENTICATED, "not good any more");
+            assertClosedWith(removed, Status.Code.UNAUTHENTICATED, "no longer valid");
             applyChange(done -> node.access.changePassword("password", "another password", done));
-            assertClosedWith(password, Status.Code.UNAUTHENTICATED, "not good any more");
+            assertClosedWith(password, Status.Code.UNAUTHENTICATED, "no longer valid");
             applyChange(done -> node.access.changeNamespaces("bound", List.of("team-a"), done));
-            assertClosedWith(bound, Status.Code.PERMISSION_DENIED, "bound to team-a");
+            assertClosedWith(bound, Status.Code.PERMISSION_DENIED, "allowed: team-a");
             applyChange(done -> node.access.changeRole("reader", Role.VIEWER, done));
-            assertClosedWith(reader, Status.Code.PERMISSION_DENIED, "may only read from now on");
+            assertClosedWith(reader, Status.Code.PERMISSION_DENIED, "now has read-only access");
             applyChange(done -> node.access.removeToken("steady", "ci", done));
-            assertClosedWith(byToken, Status.Code.UNAUTHENTICATED, "not good any more");
+            assertClosedWith(byToken, Status.Code.UNAUTHENTICATED, "no longer valid");
             // What it may do no more does not come back with its session.
             try (GrpcRegistryTestClient again = as("reader")) {
                 Hello.Builder hello =
@@ -470,11 +470,11 @@ class RegistryStreamTest {
             assertRejected(Status.Code.INVALID_ARGUMENT, "first frame", client -> client.heartbeat());
             assertRejected(
                     Status.Code.INVALID_ARGUMENT,
-                    "client_id has 1 to 128",
+                    "client_id must have 1 to 128",
                     client -> client.send(frame(Hello.newBuilder())));
             assertRejected(
                     Status.Code.INVALID_ARGUMENT,
-                    "lease_ms is 50; allowed are 1000 to",
+                    "lease_ms is 50; the allowed range is 1000 to",
                     client ->
                             client.send(frame(Hello.newBuilder().setClientId("x").setLeaseMs(50))));
             assertRejected(
@@ -488,7 +488,7 @@ class RegistryStreamTest {
                                                     .setBeatIntervalMs(-1))));
             assertRejected(
                     Status.Code.INVALID_ARGUMENT,
-                    "kind that this node does not know",
+                    "type that this node does not support",
                     client -> {
                         client.send(frame(Hello.newBuilder().setClientId("x")));
                         client.send(ClientFrame.newBuilder());

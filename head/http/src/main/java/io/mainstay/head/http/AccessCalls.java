@@ -141,7 +141,7 @@ final class AccessCalls {
                     body.rejectUnknownFields();
                     if ((close == null) == (open == null)) {
                         throw new BadRequestException(
-                                "body", "say either what to close or what to open", "close, open");
+                                "body", "specify exactly one of 'close' and 'open'", "close, open");
                     }
                     if (close != null) {
                         List<AuthPort> ports = parsePorts(close);
@@ -160,8 +160,8 @@ final class AccessCalls {
             request.respondError(
                     409,
                     "network",
-                    "others can reach that port, so it asks for credentials",
-                    "a node that is bound to loopback, and for http no http.public-url");
+                    "cannot open the port: other machines can reach it, so it requires credentials",
+                    "opening it on a node bound to loopback (for http, also without http.public-url)");
         }
     }
 
@@ -179,12 +179,12 @@ final class AccessCalls {
         for (String name : names) {
             AuthPort port = AuthPort.of(name);
             if (port == null) {
-                throw new BadRequestException("port", "there is no port '" + name + "'", portNames());
+                throw new BadRequestException("port", "unknown port '" + name + "'", portNames());
             }
             ports.add(port);
         }
         if (ports.isEmpty()) {
-            throw new BadRequestException("port", "no port is named", portNames());
+            throw new BadRequestException("port", "the list of ports is empty", portNames());
         }
         return ports;
     }

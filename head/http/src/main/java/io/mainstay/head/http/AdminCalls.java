@@ -32,10 +32,10 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     private static final String CONSOLE_HEADER = "X-Mainstay-Console";
 
     private static final String AUTH_REQUIRED_MESSAGE =
-            "This node has users, and they alone see and change this: send the credentials of one, Basic or a token as Bearer.";
+            "Authentication required: this node has users. Send Basic credentials or a Bearer token.";
 
     private static final String GUEST_DENIED_MESSAGE =
-            "The user guest enters from this machine only, and who comes through a proxy may be anywhere.";
+            "User 'guest' can connect only from this machine, which cannot be verified behind a proxy. Sign in as another user.";
 
     private final AdminServices services;
     private final ConsoleFiles console;
@@ -144,8 +144,8 @@ final class AdminCalls implements Handler<HttpServerRequest> {
                     request,
                     403,
                     "host",
-                    "this node listens on loopback and is not called what the header Host says",
-                    hosts.describeAllowedHosts() + ", and the name in http.public-url");
+                    "invalid Host header for a node that listens on loopback",
+                    hosts.describeAllowedHosts() + ", and the host in http.public-url");
         } else if (route == null && console.serve(request)) {
             return;
         } else if (route != null && route.permission() == AdminPermission.OPEN) {
@@ -204,8 +204,8 @@ final class AdminCalls implements Handler<HttpServerRequest> {
                     request,
                     403,
                     "cross-site",
-                    "a page of another site may not change anything here",
-                    "requests whose Origin is this server, or without Origin and session");
+                    "cross-site requests cannot make changes",
+                    "requests whose Origin is this server, or that have neither an Origin nor a session cookie");
         } else if (route == null) {
             sendNoRoute(request, parts);
         } else if (principal.name().isEmpty() && requiresUser(route)) {
@@ -215,7 +215,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
                     request,
                     403,
                     "role",
-                    "the user %s is a %s and may not %s %s"
+                    "user '%s' with role %s is not authorized for %s %s"
                             .formatted(
                                     principal.displayName(),
                                     principal.role(),
@@ -244,7 +244,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
                 request.respondError(
                         403,
                         "namespace",
-                        "the user %s has no part in the namespace %s"
+                        "user '%s' is not authorized for namespace '%s'"
                                 .formatted(principal.displayName(), request.namespace()),
                         "namespace=" + String.join(", ", principal.namespaces()));
             }
@@ -256,10 +256,10 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     private void sendNoRoute(HttpServerRequest request, List<String> parts) {
         String methods = routes.allowedMethods(parts);
         if (methods.isEmpty()) {
-            AdminJson.sendError(request, 404, "not-found", "there is no " + request.path(), "");
+            AdminJson.sendError(request, 404, "not-found", "path not found: " + request.path(), "");
         } else {
             request.response().putHeader("Allow", methods);
-            AdminJson.sendError(request, 405, "method", request.method() + " is not taken here", methods);
+            AdminJson.sendError(request, 405, "method", request.method() + " is not supported for this path", methods);
         }
     }
 

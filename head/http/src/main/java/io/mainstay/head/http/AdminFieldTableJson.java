@@ -59,7 +59,7 @@ final class AdminFieldTableJson {
             String name = field.getKey();
             if (name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
                 throw new BadRequestException(
-                        "name", "the name of a field is too long", MAX_NAME_BYTES + " bytes");
+                        "name", "a field name is too long", MAX_NAME_BYTES + " bytes");
             }
             values.put(name, parseValue(name, field.getValue(), depth));
         }
@@ -69,7 +69,7 @@ final class AdminFieldTableJson {
     private static Object parseValue(String name, JsonNode value, int depth) throws BadRequestException {
         if (depth > MAX_DEPTH) {
             throw new BadRequestException(
-                    "depth", name + " lies too deep", "tables in " + MAX_DEPTH + " tables");
+                    "depth", name + " is nested too deeply", "at most " + MAX_DEPTH + " levels");
         }
         return switch (value.getNodeType()) {
             case STRING -> value.stringValue();
@@ -77,7 +77,7 @@ final class AdminFieldTableJson {
             case NUMBER -> {
                 if (value.isIntegralNumber() && !value.canConvertToLong()) {
                     throw new BadRequestException(
-                            "number", name + " is too large", "a number of 64 bits");
+                            "number", name + " is too large", "a 64-bit integer");
                 }
                 yield value.isIntegralNumber() ? (Object) value.longValue() : value.doubleValue();
             }
@@ -91,7 +91,7 @@ final class AdminFieldTableJson {
             }
             case NULL -> FieldValue.Void.VOID;
             case BINARY, MISSING, POJO ->
-                    throw new BadRequestException(name, name + " is no value", "a JSON value");
+                    throw new BadRequestException(name, name + " has an unsupported type", "a JSON value");
         };
     }
 }

@@ -30,7 +30,7 @@ record AdminRequest(HttpServerRequest http, ClientPrincipal principal, List<Stri
             return http.getParam(name, defaultValue);
         } catch (IllegalArgumentException notPercentEncoded) {
             throw new BadRequestException(
-                    "query", "the query cannot be decoded", "name=value, percent-encoded UTF-8");
+                    "query", "cannot decode the query string", "name=value, percent-encoded UTF-8");
         }
     }
 
@@ -48,7 +48,7 @@ record AdminRequest(HttpServerRequest http, ClientPrincipal principal, List<Stri
         } catch (NumberFormatException notANumber) {
             // Refused below, like a number out of range.
         }
-        throw new BadRequestException(name, name + " is '" + value + "'", "1 to " + max);
+        throw new BadRequestException(name, name + " has an invalid value: '" + value + "'", "1 to " + max);
     }
 
     /// The namespace that the call names, `default` if none.

@@ -25,7 +25,7 @@ final class BackupCalls {
     private void download(AdminRequest request) {
         NodeBackup service = backup;
         if (service == null) {
-            request.respondError(503, "backup", "this node makes no backups", "");
+            request.respondError(503, "backup", "backups are not available on this node", "");
             return;
         }
         BlockingResponseStream stream = new BlockingResponseStream(request.http().response());
@@ -36,7 +36,7 @@ final class BackupCalls {
                             AdminAuditLog.log(
                                     request.principal(),
                                     "backup of the node",
-                                    failure == null ? "made" : failure);
+                                    failure == null ? "done" : failure);
                             if (failure != null && !stream.hasStarted()) {
                                 request.respondError(
                                         503, "backup", String.valueOf(failure.getMessage()), "");

@@ -55,7 +55,7 @@ final class BatchPublisher {
         if (exchange == null || exchange.internal()) {
             throw new BadRequestException(
                     "messages[" + index + "].exchange",
-                    "there is no exchange '%s' in virtual host '%s' that takes messages"
+                    "exchange '%s' not found in virtual host '%s', or it is internal"
                             .formatted(name, vhost.name()),
                     "");
         }

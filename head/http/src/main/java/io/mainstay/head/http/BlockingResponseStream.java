@@ -72,7 +72,7 @@ final class BlockingResponseStream extends OutputStream {
             aborted = true;
         }
         if (aborted) {
-            throw new IOException("nobody takes the backup any more");
+            throw new IOException("the client disconnected or stopped reading the backup");
         }
         started = true;
         Buffer full = chunk;

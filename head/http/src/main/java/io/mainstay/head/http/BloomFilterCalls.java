@@ -47,8 +47,8 @@ final class BloomFilterCalls {
                     if (keys == null || keys.size() > BloomFilters.MAX_KEYS_PER_CALL) {
                         throw new BadRequestException(
                                 "add",
-                                "'add' names the keys",
-                                "a list of up to %d texts".formatted(BloomFilters.MAX_KEYS_PER_CALL));
+                                "'add' is missing or has too many keys",
+                                "a list of up to %d strings".formatted(BloomFilters.MAX_KEYS_PER_CALL));
                     }
                     String name = request.pathParam(0);
                     coordination
@@ -70,7 +70,7 @@ final class BloomFilterCalls {
 
     private static void respondUnavailable(AdminRequest request) {
         request.respondError(
-                503, "UNAVAILABLE", "nothing can be added now, or there are too many filters", "");
+                503, "UNAVAILABLE", "cannot change the Bloom filter: writes are temporarily unavailable, or there are too many filters", "");
     }
 
     private static void query(AdminRequest request, Coordination coordination)

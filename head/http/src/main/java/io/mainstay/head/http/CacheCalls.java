@@ -61,7 +61,7 @@ final class CacheCalls {
     private static void peek(AdminRequest request, Coordination coordination) {
         LookupResult.Hit found = coordination.caches().peek(request.pathParam(0), request.pathParam(1));
         if (found == null) {
-            request.respondError(404, "not-cached", "the cache does not have it", "");
+            request.respondError(404, "not-cached", "key not found in the cache", "");
         } else {
             respondValue(request, found.value());
         }
@@ -91,7 +91,7 @@ final class CacheCalls {
             case LookupResult.Miss(long token) -> request.respond(200, Map.of("load", "" + token));
             case LookupResult.Busy _ ->
                     request.respondError(
-                            409, "still-loading", "somebody else makes it at this moment", "");
+                            409, "still-loading", "another client is still loading this key", "");
             case LookupResult.Unavailable(String reason) -> request.respondError(503, "UNAVAILABLE", reason, "");
         }
     }
@@ -102,7 +102,7 @@ final class CacheCalls {
         }
         if (!text.matches("\\d{1,18}")) {
             throw new BadRequestException(
-                    "load", "load is '" + text + "'", "what the answer to POST said");
+                    "load", "load has an invalid value: '" + text + "'", "the load token from the POST response");
         }
         return Long.parseLong(text);
     }
@@ -119,7 +119,7 @@ final class CacheCalls {
                             && text.getBytes(StandardCharsets.UTF_8).length > SharedCaches.MAX_VALUE_BYTES) {
                         throw new BadRequestException(
                                 "value",
-                                "the value is too long",
+                                "the value is too large",
                                 "up to %d bytes".formatted(SharedCaches.MAX_VALUE_BYTES));
                     }
                     coordination
@@ -151,7 +151,7 @@ final class CacheCalls {
                                     request.respondError(
                                             503,
                                             "UNAVAILABLE",
-                                            "the cache cannot be changed now",
+                                            "the cache is temporarily unavailable for writes",
                                             "");
                                 }
                             }));

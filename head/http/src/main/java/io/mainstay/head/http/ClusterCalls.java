@@ -66,8 +66,8 @@ final class ClusterCalls {
                                         status -> {
                                             AdminAuditLog.log(
                                                     request.principal(),
-                                                    "another authority of the cluster",
-                                                    "asked for");
+                                                    "rotation of the cluster CA",
+                                                    "requested");
                                             respond(request, status.rotateCa());
                                         })),
                 new AdminRoute(
@@ -114,9 +114,9 @@ final class ClusterCalls {
                 status -> {
                     AdminAuditLog.log(
                             request.principal(),
-                            (drained ? "drain of node " : "end of the drain of node ")
+                            (drained ? "drain of node " : "cancellation of the drain of node ")
                                     + request.pathParam(0),
-                            "asked for");
+                            "requested");
                     try {
                         respond(request, status.drain(request.pathParam(0), drained));
                     } catch (java.util.NoSuchElementException unknown) {
@@ -132,9 +132,9 @@ final class ClusterCalls {
                 status -> {
                     AdminAuditLog.log(
                             request.principal(),
-                            (cancel ? "end of the replacement of node " : "replacement of node ")
+                            (cancel ? "cancellation of the replacement of node " : "replacement of node ")
                                     + request.pathParam(0),
-                            "asked for");
+                            "requested");
                     respond(request, status.replace(request.pathParam(0), cancel, loseData));
                 });
     }
@@ -153,8 +153,8 @@ final class ClusterCalls {
                                 if (!dryRun) {
                                     AdminAuditLog.log(
                                             request.principal(),
-                                            "other leaders of raft groups",
-                                            "asked for");
+                                            "rebalance of raft group leaders",
+                                            "requested");
                                 }
                                 respond(
                                         request,
@@ -182,8 +182,8 @@ final class ClusterCalls {
                             status -> {
                                 AdminAuditLog.log(
                                         request.principal(),
-                                        "copies of queues of node " + from + " to node " + to,
-                                        "asked for");
+                                        "move of data replicas from node " + from + " to node " + to,
+                                        "requested");
                                 respond(request, status.moveReplicas(from, to));
                             });
                 });
@@ -195,8 +195,8 @@ final class ClusterCalls {
                 status -> {
                     AdminAuditLog.log(
                             request.principal(),
-                            "copies of queues stay on node " + request.pathParam(0),
-                            "asked for");
+                            "keeping data replicas on node " + request.pathParam(0),
+                            "requested");
                     respond(request, status.cancelReplicaMove(request.pathParam(0)));
                 });
     }
@@ -212,7 +212,7 @@ final class ClusterCalls {
                             status -> {
                                 if (!dryRun) {
                                     AdminAuditLog.log(
-                                            request.principal(), "end of an upgrade", "asked for");
+                                            request.principal(), "finalization of the upgrade", "requested");
                                 }
                                 respond(request, status.finalizeUpgrade(dryRun));
                             });
@@ -225,7 +225,7 @@ final class ClusterCalls {
                 request,
                 status -> {
                     AdminAuditLog.log(
-                            request.principal(), "removal of node " + request.pathParam(0), "asked for");
+                            request.principal(), "removal of node " + request.pathParam(0), "requested");
                     respond(request, status.remove(request.pathParam(0), loseData));
                 });
     }
@@ -241,8 +241,8 @@ final class ClusterCalls {
                             status -> {
                                 AdminAuditLog.log(
                                         request.principal(),
-                                        "invitation of a node to " + address,
-                                        "asked for");
+                                        "invitation of a node at " + address,
+                                        "requested");
                                 respond(request, status.invite(address));
                             });
                 });
@@ -250,7 +250,7 @@ final class ClusterCalls {
 
     private void withCluster(AdminRequest request, Consumer<ClusterAdmin> action) {
         if (cluster == null) {
-            request.respondError(503, "cluster", "this node knows of no cluster", "");
+            request.respondError(503, "cluster", "cluster management is not available on this node", "");
         } else {
             action.accept(cluster);
         }

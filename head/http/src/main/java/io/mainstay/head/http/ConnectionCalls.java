@@ -173,7 +173,7 @@ final class ConnectionCalls {
                 return connection;
             }
         }
-        request.respondError(404, "no-connection", "there is no connection " + request.pathParam(0), "");
+        request.respondError(404, "no-connection", "connection not found: " + request.pathParam(0), "");
         return null;
     }
 
@@ -237,7 +237,7 @@ final class ConnectionCalls {
             request.respondError(
                     404,
                     "no-channel",
-                    "the connection %s has no channel %s"
+                    "connection %s has no channel %s"
                             .formatted(request.pathParam(0), request.pathParam(1)),
                     "");
         } else {

@@ -83,7 +83,7 @@ public final class ConsoleFiles {
     private static byte[] read(String resource) {
         try (InputStream in = ConsoleFiles.class.getClassLoader().getResourceAsStream(resource)) {
             if (in == null) {
-                throw new FileNotFoundException("there is no " + resource + " on the class path");
+                throw new FileNotFoundException("Console file " + resource + " is not on the class path");
             }
             return in.readAllBytes();
         } catch (IOException e) {

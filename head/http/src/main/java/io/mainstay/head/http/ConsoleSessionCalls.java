@@ -78,8 +78,7 @@ final class ConsoleSessionCalls {
             case VerificationResult.Denied denied -> {
                 AdminAuditLog.log(
                         ClientPrincipal.ANONYMOUS,
-                        "sign-in as " + name + " from " + request.http().remoteAddress(),
-                        "refused");
+                        "sign-in as " + name + " from " + request.http().remoteAddress(), "rejected");
                 request.respondError(401, "credentials", "user or password is wrong", "");
             }
             case VerificationResult.NotCached unsure -> respondBusy(request);
@@ -88,7 +87,7 @@ final class ConsoleSessionCalls {
     }
 
     private static void respondBusy(AdminRequest request) {
-        request.respondError(503, "busy", "too many passwords are being checked", "the same call again");
+        request.respondError(503, "busy", "too many password checks are in progress", "a retry of the same request");
     }
 
     private void openSession(AdminRequest request, String name) {
@@ -102,7 +101,7 @@ final class ConsoleSessionCalls {
             request.respondError(
                     403,
                     "role",
-                    "the user " + name + " is a " + user.role() + " and has no part in this",
+                    "user '" + name + "' with role " + user.role() + " is not authorized to sign in to the console",
                     AdminPermission.READ.grantedRoles());
         } else {
             sessions.open(request.http(), user);

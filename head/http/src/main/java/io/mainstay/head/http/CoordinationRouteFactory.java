@@ -28,12 +28,12 @@ record CoordinationRouteFactory(@Nullable CoordinationTrees trees) {
                     int number = request.query("tree", CoordinationTrees.DEFAULT_TREE, CoordinationTrees.MAX_TREES);
                     Coordination coordination = trees == null ? null : trees.tree(number);
                     if (coordination == null) {
-                        request.respondError(503, "coordination", "this node serves no znodes", "");
+                        request.respondError(503, "coordination", "coordination (znodes, locks) is not available on this node", "");
                     } else if (coordination.hasFailed()) {
                         request.respondError(
                                 503,
                                 "coordination",
-                                "the raft group of tree %d is out of service on this node: see 'mainstay status'"
+                                "the raft group of tree %d has failed on this node: run 'mainstay status'"
                                         .formatted(number),
                                 "");
                     } else {

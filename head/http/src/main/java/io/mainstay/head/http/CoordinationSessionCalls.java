@@ -64,7 +64,7 @@ final class CoordinationSessionCalls {
                         .findFirst()
                         .orElse(null);
         if (session == null) {
-            request.respondError(404, "no-session", "there is no session " + id, "");
+            request.respondError(404, "no-session", "session not found: " + id, "");
             return;
         }
         coordination.ephemerals(

@@ -47,8 +47,8 @@ record CoordinationSessionKey(long session, byte[] password) {
                                     request.respondError(
                                             503,
                                             "UNAVAILABLE",
-                                            "this node has no word from the others: " + reason,
-                                            "another node"));
+                                            "this node cannot sync with the other nodes: " + reason,
+                                            "a retry on another node"));
             coordination.sync(() -> onChecked.accept(key.isValidLocally(coordination)), onFailure);
         }
     }
@@ -61,8 +61,8 @@ record CoordinationSessionKey(long session, byte[] password) {
         request.respondError(
                 404,
                 "no-session",
-                "there is no such session: it has ended, with all that it held",
-                "a session of POST " + CoordinationRouteFactory.PATH + "sessions");
+                "session not found: it has expired or was closed, and its locks were released",
+                "a session created with POST " + CoordinationRouteFactory.PATH + "sessions");
     }
 
     private static @Nullable CoordinationSessionKey parse(String encoded) {

@@ -38,7 +38,7 @@ final class CredentialCalls {
             request.respondError(
                     403,
                     "role",
-                    request.principal().displayName() + " may change no password but their own",
+                    request.principal().displayName() + " is not authorized to change another user's password",
                     AdminPermission.ADMINISTER.grantedRoles());
             return;
         }
@@ -64,8 +64,8 @@ final class CredentialCalls {
         switch (verification) {
             case VerificationResult.Granted granted -> setPassword(request, name, password);
             case VerificationResult.Denied denied -> {
-                AdminAuditLog.log(request.principal(), "new password of " + name, "refused");
-                request.respondError(403, "credentials", "the present password is another one", "");
+                AdminAuditLog.log(request.principal(), "new password of " + name, "rejected");
+                request.respondError(403, "credentials", "the current password is wrong", "");
             }
             case VerificationResult.NotCached unsure -> respondBusy(request);
             case VerificationResult.Unavailable unavailable -> respondBusy(request);
@@ -73,7 +73,7 @@ final class CredentialCalls {
     }
 
     private static void respondBusy(AdminRequest request) {
-        request.respondError(503, "busy", "too many passwords are being checked", "the same call again");
+        request.respondError(503, "busy", "too many password checks are in progress", "a retry of the same request");
     }
 
     private void setPassword(AdminRequest request, String name, @Nullable String requested) {
@@ -89,7 +89,7 @@ final class CredentialCalls {
         String label = request.pathParam(1);
         UserInfo user = access.user(name).orElse(null);
         if (user != null && request.isCreateOnly() && user.tokens().contains(label)) {
-            UserChangeResponses.respondExists(request, name + " has a token " + label + " already");
+            UserChangeResponses.respondExists(request, "user " + name + " already has a token named " + label);
             return;
         }
         request.readBody(

@@ -49,7 +49,7 @@ final class DefinitionCalls {
     }
 
     private static void respondUnavailable(AdminRequest request) {
-        request.respondError(503, "messaging", "this node serves no messaging", "");
+        request.respondError(503, "messaging", "messaging is not available on this node", "");
     }
 
     private void load(AdminRequest request) {
@@ -83,14 +83,14 @@ final class DefinitionCalls {
             @Nullable ImportResult loaded,
             @Nullable Throwable failure) {
         if (loaded == null) {
-            LOG.error("Definitions could not be loaded", failure);
-            request.respondError(500, "fault", "see the node's log", "");
+            LOG.error("Cannot import definitions", failure);
+            request.respondError(500, "fault", "cannot import the definitions: see the node's log", "");
         } else if (!loaded.parseError().isEmpty()) {
             request.respondError(
                     400,
                     "definitions",
                     loaded.parseError(),
-                    "a file that RabbitMQ or this node exported");
+                    "a definitions file exported by RabbitMQ or Mainstay");
         } else {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("items", loaded.items());

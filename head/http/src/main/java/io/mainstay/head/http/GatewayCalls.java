@@ -84,7 +84,7 @@ final class GatewayCalls {
                 request -> {
                     Gateway service = gateway;
                     if (service == null) {
-                        request.respondError(503, "gateway", "this node has no gateway", "");
+                        request.respondError(503, "gateway", "the gateway is not available on this node", "");
                     } else {
                         handler.run(request, service);
                     }
@@ -138,7 +138,7 @@ final class GatewayCalls {
                                         200,
                                         GatewayJson.details(
                                                 route, RouteRedactor.of(request.principal()))),
-                        () -> request.respondError(404, "no-route", "there is no route '" + id + "'", ""));
+                        () -> request.respondError(404, "no-route", "route not found: '" + id + "'", ""));
     }
 
     /// That of the first route that leads to the service.
@@ -153,7 +153,7 @@ final class GatewayCalls {
                         route -> request.respond(200, CallPolicyJson.of(route, router)),
                         () ->
                                 request.respondError(
-                                        404, "no-route", "no route leads to lb://" + service, ""));
+                                        404, "no-route", "no route targets lb://" + service, ""));
     }
 
     private static ChangeInfo change(AdminRequest request, String description, String digest) {
@@ -197,9 +197,9 @@ final class GatewayCalls {
     private static void restore(AdminRequest request, Gateway gateway) throws BadRequestException {
         String text = request.pathParam(0);
         if (!text.matches("\\d{1,18}")) {
-            throw new BadRequestException("revision", "revision is '" + text + "'", "a number");
+            throw new BadRequestException("revision", "revision has an invalid value: '" + text + "'", "a number");
         }
-        String description = "return to revision " + text;
+        String description = "rollback to revision " + text;
         respond(
                 request,
                 gateway.restore(Long.parseLong(text), change(request, description, "")),
@@ -217,7 +217,7 @@ final class GatewayCalls {
         for (String set : request.http().params().getAll("set")) {
             int equals = set.indexOf('=');
             if (equals <= 0) {
-                throw new BadRequestException("set", "set is '" + set + "'", "NAME=value");
+                throw new BadRequestException("set", "set has an invalid value: '" + set + "'", "NAME=value");
             }
             variables.put(set.substring(0, equals), set.substring(equals + 1));
         }
@@ -271,7 +271,7 @@ final class GatewayCalls {
         } else if (!problems.isEmpty()) {
             respondRejected(request, 400, "routes", problems);
         } else {
-            String description = (base != null ? "import of more from " : "import of ") + name;
+            String description = (base != null ? "merging import of " : "import of ") + name;
             respond(
                     request,
                     gateway.replace(
@@ -302,7 +302,7 @@ final class GatewayCalls {
                                         respondRejected(request, status(reason), reason.name(), problems);
                                 case GatewayOutcome.Unknown(String message) ->
                                         request.respondError(
-                                                503, "UNKNOWN", message, "the same call again");
+                                                503, "UNKNOWN", message, "a retry of the same request");
                             }
                         });
         outcome.thenAccept(

@@ -145,8 +145,8 @@ final class GatewayJson {
                 if (!HeaderFields.isValidName(header.getKey()) || !HeaderFields.isValidValue(header.getValue())) {
                     throw new BadRequestException(
                             "headers",
-                            "'" + header.getKey() + "' is no header",
-                            "names and values");
+                            "'" + header.getKey() + "' has an invalid header name or value",
+                            "valid HTTP header names and values");
                 }
                 if (header.getKey().equalsIgnoreCase("host")) {
                     fields.remove("host");
@@ -154,7 +154,7 @@ final class GatewayJson {
                 fields.add(header.getKey(), header.getValue());
             }
             if (!client.matches("[0-9a-fA-F.:]+")) {
-                throw new BadRequestException("client", "client is '" + client + "'", "an address");
+                throw new BadRequestException("client", "client has an invalid value: '" + client + "'", "an IP address");
             }
             return new GatewayRequest(
                     method,
@@ -166,7 +166,7 @@ final class GatewayJson {
                     Math.max(0, url.getPort()),
                     nowMs);
         } catch (IllegalArgumentException invalid) {
-            throw new BadRequestException("url", "url is '" + text + "'", "http://host/path?query");
+            throw new BadRequestException("url", "url has an invalid value: '" + text + "'", "http://host/path?query");
         }
     }
 

@@ -53,7 +53,7 @@ public final class HttpHeadFactory implements HeadFactory {
                         Type.TEXT,
                         PUBLIC_URL,
                         "",
-                        "Where people reach the console through a proxy, as https://mainstay.example.org. The port then asks everybody for credentials, and guest does not enter. Empty: there is no proxy."));
+                        "URL of the console behind a reverse proxy, such as https://mainstay.example.org. If set, the port requires credentials from all clients and rejects guest. Empty means no proxy."));
     }
 
     @Override
@@ -79,7 +79,7 @@ public final class HttpHeadFactory implements HeadFactory {
         if (publicUrl != null && !services.get(AccessControl.class).isAuthRequired()) {
             throw new IOException(
                     PUBLIC_URL
-                            + " is set, so that others reach the console, and there are no users yet: type 'mainstay user init' once, with the --data, --config and -X of this start, which makes the user admin and prints its password; then start again.");
+                            + " is set, so other machines can reach the console, but no users exist yet. Run 'mainstay user init' once with the same --data, --config and -X options to create the user admin and print its password, then start the node again.");
         }
         AdminServices admin =
                 new AdminServices(

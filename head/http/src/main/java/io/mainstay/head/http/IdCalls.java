@@ -59,6 +59,6 @@ final class IdCalls {
     }
 
     private static void respondUnavailable(AdminRequest request) {
-        request.respondError(503, "UNAVAILABLE", "no ids can be made now; the same call again", "");
+        request.respondError(503, "UNAVAILABLE", "id generation is temporarily unavailable: retry the request", "");
     }
 }

@@ -37,7 +37,7 @@ record JobCalls(@Nullable JobScheduler jobs) {
                 permission,
                 request -> {
                     if (jobs == null) {
-                        request.respondError(503, "jobs", "this node serves no jobs", "");
+                        request.respondError(503, "jobs", "jobs are not available on this node", "");
                     } else {
                         handler.run(jobs, request);
                     }
@@ -81,29 +81,29 @@ record JobCalls(@Nullable JobScheduler jobs) {
                                     0,
                                     "");
                     body.rejectUnknownFields();
-                    audit(request, "job " + job.name() + " is set");
+                    audit(request, "job " + job.name());
                     service.put(job, request.onLoop(outcome -> respond(request, outcome)));
                 });
     }
 
     private static void remove(JobScheduler service, AdminRequest request) {
-        audit(request, "job " + request.pathParam(0) + " is removed");
+        audit(request, "removal of job " + request.pathParam(0));
         service.remove(request.pathParam(0), request.onLoop(outcome -> respond(request, outcome)));
     }
 
     private static void audit(AdminRequest request, String action) {
-        AdminAuditLog.log(request.principal(), action, "asked for");
+        AdminAuditLog.log(request.principal(), action, "requested");
     }
 
     private static void respond(AdminRequest request, JobOutcome outcome) {
         switch (outcome) {
             case JobOutcome.Done _ -> request.respond(200, Map.of("name", request.pathParam(0)));
             case JobOutcome.NotFound _ ->
-                    request.respondError(404, "no-job", "there is no job '" + request.pathParam(0) + "'", "");
+                    request.respondError(404, "no-job", "job not found: '" + request.pathParam(0) + "'", "");
             case JobOutcome.Rejected(boolean passing, String reason) ->
                     request.respondError(passing ? 503 : 400, "refused", reason, "");
             case JobOutcome.Unknown(String reason) ->
-                    request.respondError(503, "UNKNOWN", reason, "the same call again");
+                    request.respondError(503, "UNKNOWN", reason, "a retry of the same request");
         }
     }
 }

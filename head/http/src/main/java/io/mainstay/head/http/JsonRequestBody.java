@@ -41,12 +41,12 @@ final class JsonRequestBody {
             value = bytes.length == 0 ? MAPPER.createObjectNode() : MAPPER.readTree(bytes);
         } catch (JacksonException notJson) {
             throw new BadRequestException(
-                    "json", "the body is not JSON: " + notJson.getOriginalMessage(), "an object");
+                    "json", "the request body is not valid JSON: " + notJson.getOriginalMessage(), "an object");
         }
         if (value instanceof ObjectNode object) {
             return new JsonRequestBody(object);
         }
-        throw new BadRequestException("json", "the body is no JSON object", "an object");
+        throw new BadRequestException("json", "the request body is not a JSON object", "an object");
     }
 
     private @Nullable JsonNode field(String name) {
@@ -61,7 +61,7 @@ final class JsonRequestBody {
             return null;
         }
         if (!value.isString()) {
-            throw invalidValue(name, value, "a text");
+            throw invalidValue(name, value, "a string");
         }
         return value.stringValue();
     }
@@ -74,7 +74,7 @@ final class JsonRequestBody {
     String requiredString(String name) throws BadRequestException {
         String value = string(name);
         if (value == null || value.isBlank()) {
-            throw new BadRequestException(name, name + " is missing", "a text");
+            throw new BadRequestException(name, name + " is missing", "a string");
         }
         return value;
     }
@@ -140,11 +140,11 @@ final class JsonRequestBody {
             return strings;
         }
         if (!(value instanceof ObjectNode pairs)) {
-            throw invalidValue(name, value, "an object of texts");
+            throw invalidValue(name, value, "an object with string values");
         }
         for (Map.Entry<String, JsonNode> pair : pairs.properties()) {
             if (!pair.getValue().isString()) {
-                throw invalidValue(name + "." + pair.getKey(), pair.getValue(), "a text");
+                throw invalidValue(name + "." + pair.getKey(), pair.getValue(), "a string");
             }
             strings.put(pair.getKey(), pair.getValue().stringValue());
         }
@@ -158,12 +158,12 @@ final class JsonRequestBody {
             return null;
         }
         if (!value.isArray()) {
-            throw invalidValue(name, value, "a list of texts");
+            throw invalidValue(name, value, "a list of strings");
         }
         List<String> strings = new ArrayList<>();
         for (JsonNode item : value) {
             if (!item.isString()) {
-                throw invalidValue(name + "[" + strings.size() + "]", item, "a text");
+                throw invalidValue(name + "[" + strings.size() + "]", item, "a string");
             }
             strings.add(item.stringValue());
         }
@@ -176,7 +176,7 @@ final class JsonRequestBody {
             if (!knownFields.contains(name)) {
                 throw new BadRequestException(
                         "field",
-                        "'" + name + "' is not known here",
+                        "'" + name + "' is an unknown field",
                         knownFields.isEmpty() ? "no fields" : String.join(", ", knownFields));
             }
         }
@@ -184,7 +184,7 @@ final class JsonRequestBody {
 
     private static BadRequestException invalidValue(String name, JsonNode value, String allowed) {
         String display = value.isValueNode() ? value.toString() : value.getNodeType().toString();
-        return new BadRequestException(name, name + " is " + display, allowed);
+        return new BadRequestException(name, name + " has an invalid value: " + display, allowed);
     }
 
     /// Texts, numbers and truth values of an object as texts.
@@ -192,7 +192,7 @@ final class JsonRequestBody {
         SortedMap<String, String> strings = new TreeMap<>();
         for (Map.Entry<String, JsonNode> pair : object(name).properties()) {
             if (!pair.getValue().isValueNode()) {
-                throw invalidValue(name + "." + pair.getKey(), pair.getValue(), "a text or a number");
+                throw invalidValue(name + "." + pair.getKey(), pair.getValue(), "a string or a number");
             }
             strings.put(pair.getKey(), pair.getValue().asString());
         }
@@ -209,7 +209,7 @@ final class JsonRequestBody {
             return entries;
         }
         if (!value.isArray() || value.size() > max) {
-            throw invalidValue(name, value, "a list of at most " + max);
+            throw invalidValue(name, value, "a list of at most " + max + " entries");
         }
         for (JsonNode item : value) {
             if (item.isString()) {
@@ -217,7 +217,7 @@ final class JsonRequestBody {
             } else if (item instanceof ObjectNode object) {
                 entries.add(new JsonRequestBody(object));
             } else {
-                throw invalidValue(name + "[" + entries.size() + "]", item, "a text or an object");
+                throw invalidValue(name + "[" + entries.size() + "]", item, "a string or an object");
             }
         }
         return entries;

@@ -111,7 +111,7 @@ final class LimitCalls {
                     int max = body.intValue("most", 0, Integer.MAX_VALUE, -1);
                     body.rejectUnknownFields();
                     if (max < 0) {
-                        throw new BadRequestException("most", "most is missing", "0 and up");
+                        throw new BadRequestException("most", "field 'most' is missing", "0 or more");
                     }
                     MessagingCallSupport.change(
                             request, messaging, change.apply(max), description + " = " + max);
@@ -161,6 +161,6 @@ final class LimitCalls {
 
     private static BadRequestException unknownLimit(AdminRequest request, List<String> names) {
         return new BadRequestException(
-                "limit", "there is no limit '" + request.pathParam(1) + "'", String.join(", ", names));
+                "limit", "unknown limit '" + request.pathParam(1) + "'", String.join(", ", names));
     }
 }

@@ -70,7 +70,7 @@ record ListPager<T>(
         if (order == null) {
             throw new BadRequestException(
                     "sort",
-                    "sort is '" + sortKey + "'",
+                    "sort has an invalid value: '" + sortKey + "'",
                     String.join(", ", new TreeMap<>(comparators).keySet()));
         }
         List<T> sorted = new ArrayList<>(items);

@@ -62,7 +62,7 @@ final class LockAndCounterCalls {
                 fields.put("timeoutMs", open.timeoutMs());
                 request.respond(201, fields);
             }
-            case SessionOutcome.Expired _ -> request.respondError(503, "expired", "it has ended", "");
+            case SessionOutcome.Expired _ -> request.respondError(503, "expired", "the session has expired", "");
             case SessionOutcome.Unavailable(String reason) ->
                     request.respondError(503, "UNAVAILABLE", reason, "");
         }
@@ -85,8 +85,8 @@ final class LockAndCounterCalls {
             request.respondError(
                     503,
                     "UNAVAILABLE",
-                    "this node cannot tell whether the session has ended",
-                    "the same call again, at any node");
+                    "this node cannot determine whether the session has expired",
+                    "a retry of the same request, on any node");
         }
     }
 
@@ -159,7 +159,7 @@ final class LockAndCounterCalls {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException notANumber) {
-            throw new BadRequestException(name, name + " is '" + text + "'", "a number");
+            throw new BadRequestException(name, name + " has an invalid value: '" + text + "'", "a number");
         }
     }
 
@@ -219,7 +219,7 @@ final class LockAndCounterCalls {
             case LockOutcome.NotHeld _ -> request.respond(200, Map.of("released", false));
             case LockOutcome.Busy _ ->
                     request.respondError(
-                            409, "busy", "others have the lock", "the same call again, to wait");
+                            409, "busy", "the lock is held by another client", "a retry of the same request, to keep waiting");
             case LockOutcome.Rejected(var reason) ->
                     request.respondError(status(reason), reason.name(), errorMessage(reason), "");
         }
@@ -236,14 +236,14 @@ final class LockAndCounterCalls {
 
     private static String errorMessage(LockOutcome.Reason reason) {
         return switch (reason) {
-            case SESSION_EXPIRED -> "the session has ended";
-            case OTHER_SIZE -> "others use this lock with another number of permits";
+            case SESSION_EXPIRED -> "the session has expired";
+            case OTHER_SIZE -> "the lock is in use with a different number of permits";
             case BAD_REQUEST ->
-                    "a name has 1 to %d characters, data at most %d, and permits are 0 to 'of'"
+                    "invalid lock request: names must have 1 to %d characters, data at most %d, and permits must be 0 to 'of'"
                             .formatted(LockRequest.MAX_NAME_CHARS, LockRequest.MAX_DATA_CHARS);
-            case TOO_MANY -> "there are too many locks, or too many wishes for this one";
-            case UNAVAILABLE -> "the node cannot take changes now: nothing happened";
-            case UNKNOWN -> "it may have happened: the same call again tells";
+            case TOO_MANY -> "too many locks, or too many requests for this lock";
+            case UNAVAILABLE -> "the node is temporarily unavailable for writes: nothing was changed";
+            case UNKNOWN -> "the outcome is unknown: retry the same request to find out";
         };
     }
 
@@ -312,7 +312,7 @@ final class LockAndCounterCalls {
 
     private static void respondCounter(AdminRequest request, String name, @Nullable Long value) {
         if (value == null) {
-            request.respondError(503, "UNAVAILABLE", "the counter cannot be changed now", "");
+            request.respondError(503, "UNAVAILABLE", "the counter is temporarily unavailable for writes", "");
         } else {
             request.respond(200, counter(name, value));
         }

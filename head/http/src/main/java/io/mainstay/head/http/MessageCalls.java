@@ -78,7 +78,7 @@ final class MessageCalls {
                         503,
                         "BLOCKED",
                         "publishers are blocked: " + reason,
-                        "the same call when the alarm is over");
+                        "a retry after the alarm has cleared");
             }
         };
     }
@@ -92,7 +92,7 @@ final class MessageCalls {
         QueueView queue = MessagingCallSupport.findQueue(request, vhost);
         if (queue != null) {
             AdminAuditLog.log(
-                    request.principal(), "looking at messages of queue " + queue.name(), "begun");
+                    request.principal(), "peek at queue " + queue.name(), "started");
             QueueSession session = MessagingCallSupport.openSession(request, messaging);
             session.peek(
                     queue,
@@ -128,7 +128,7 @@ final class MessageCalls {
                     body.rejectUnknownFields();
                     if (to.equals(request.pathParam(0))) {
                         throw new BadRequestException(
-                                "target", "the target is the queue itself", "another queue");
+                                "target", "the target is the same as the source queue", "another queue");
                     }
                     QueueView source = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
                     QueueView target =
@@ -154,7 +154,7 @@ final class MessageCalls {
                         request.respondError(
                                 404,
                                 "no-exchange",
-                                "there is no exchange '%s' in virtual host '%s' that takes messages"
+                                "exchange '%s' not found in virtual host '%s', or it is internal"
                                         .formatted(name, vhost.name()),
                                 "");
                         return;
@@ -184,13 +184,13 @@ final class MessageCalls {
                     switch (outcome) {
                         case CONFIRMED -> request.respond(200, Map.of("queues", targets.size()));
                         case REJECTED ->
-                                request.respondError(409, "REJECTED", "a queue is full and refuses", "");
+                                request.respondError(409, "REJECTED", "a target queue is full and rejected the message", "");
                         case FAILED ->
                                 request.respondError(
                                         503,
                                         "UNKNOWN",
-                                        "it is not known whether the message was kept",
-                                        "the same call again, which may publish it twice");
+                                        "the outcome is unknown: the message may have been stored",
+                                        "a retry of the same request, which may publish a duplicate");
                     }
                 },
                 1);
@@ -234,7 +234,7 @@ final class MessageCalls {
         if (bytes > ComposedMessage.MAX_PROPERTIES_BYTES) {
             throw new BadRequestException(
                     "headers",
-                    "headers and other properties have " + bytes + " bytes",
+                    "headers and other properties are too large: " + bytes + " bytes",
                     "up to " + ComposedMessage.MAX_PROPERTIES_BYTES);
         }
         return new ComposedMessage(exchange.name(), key, properties, payload, ttlMs, id);
@@ -247,7 +247,7 @@ final class MessageCalls {
             throw new BadRequestException(
                     "headers",
                     String.valueOf(invalid.getMessage()),
-                    PublishId.PUBLISHER_HEADER + " (text) and " + PublishId.SEQUENCE_HEADER + " (0 and up)");
+                    PublishId.PUBLISHER_HEADER + " (string) and " + PublishId.SEQUENCE_HEADER + " (0 or more)");
         }
     }
 
@@ -266,18 +266,18 @@ final class MessageCalls {
                 try {
                     bytes = Base64.getDecoder().decode(payload);
                 } catch (IllegalArgumentException notBase64) {
-                    throw new BadRequestException("payload", "payload is no base64", "base64");
+                    throw new BadRequestException("payload", "payload is not valid base64", "base64");
                 }
             }
             default ->
                     throw new BadRequestException(
-                            "encoding", "encoding is '" + encoding + "'", "text, base64");
+                            "encoding", "encoding has an invalid value: '" + encoding + "'", "text, base64");
         }
         if (bytes.length > MAX_BODY_BYTES) {
             throw new BadRequestException(
                     "payload",
-                    "payload has " + bytes.length + " bytes",
-                    "up to " + MAX_BODY_BYTES + "; larger ones by AMQP");
+                    "payload is too large: " + bytes.length + " bytes",
+                    "up to " + MAX_BODY_BYTES + "; use AMQP for larger messages");
         }
         return bytes;
     }

@@ -64,9 +64,9 @@ final class MessageDequeuer {
                     request.respondError(
                             409,
                             reason.name(),
-                            "messages are not taken out of a stream: '%s' keeps them for all readers"
+                            "cannot remove messages from stream '%s': it retains them for all consumers"
                                     .formatted(queue.name()),
-                            "a look at them (peek)");
+                            "peek");
                 } else {
                     MessagingCallSupport.respondRejected(request, reason, message);
                 }
@@ -87,7 +87,7 @@ final class MessageDequeuer {
         if (!items.isEmpty() && !queue.name().startsWith(TAIL_QUEUE_PREFIX)) {
             AdminAuditLog.log(
                     request.principal(),
-                    "taking messages of queue " + queue.name(),
+                    "dequeue from queue " + queue.name(),
                     "done, " + items.size() + " messages");
         }
         request.respond(200, Map.of("items", items));

@@ -47,7 +47,7 @@ final class MessageJson {
         try {
             return MessageProperties.of(message.properties());
         } catch (FieldTableException cause) {
-            throw new IllegalStateException("a kept message has no readable properties", cause);
+            throw new IllegalStateException("Cannot decode the properties of a stored message", cause);
         }
     }
 

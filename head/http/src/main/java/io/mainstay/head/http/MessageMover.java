@@ -152,8 +152,8 @@ final class MessageMover {
                 remaining--;
                 movedBytes += delivery.message().bodyBytes();
             }
-            case REJECTED -> requeue(delivery, "the target is full and refuses messages");
-            case FAILED -> requeue(delivery, "it is not known whether the target has the next");
+            case REJECTED -> requeue(delivery, "the target queue is full and rejects messages");
+            case FAILED -> requeue(delivery, "the target queue did not confirm a message, which may now be in both queues");
         }
         unconfirmed--;
         if (unconfirmed == 0) {
@@ -171,7 +171,7 @@ final class MessageMover {
         AdminAuditLog.log(
                 request.principal(),
                 "moving messages from queue %s to %s".formatted(source.name(), target.name()),
-                moved + " moved" + (stopReason.isEmpty() ? "" : ", then " + stopReason));
+                moved + " moved" + (stopReason.isEmpty() ? "" : ", then stopped: " + stopReason));
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("moved", moved);
         fields.put("ready", ready);

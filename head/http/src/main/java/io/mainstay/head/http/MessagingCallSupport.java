@@ -45,7 +45,7 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                 permission,
                 request -> {
                     if (messaging == null) {
-                        request.respondError(503, "messaging", "this node serves no messaging", "");
+                        request.respondError(503, "messaging", "messaging is not available on this node", "");
                     } else {
                         handler.run(request, messaging);
                     }
@@ -62,7 +62,7 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                     VhostView vhost = service.topology().view().vhost(name);
                     if (vhost == null) {
                         request.respondError(
-                                404, "no-vhost", "there is no virtual host '" + name + "'", "");
+                                404, "no-vhost", "virtual host not found: '" + name + "'", "");
                     } else {
                         handler.run(request, service, vhost);
                     }
@@ -88,7 +88,7 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
             request.respondError(
                     409,
                     "locked",
-                    "the queue '" + queue.name() + "' belongs to one connection",
+                    "queue '" + queue.name() + "' is exclusive to another connection",
                     "");
             return null;
         }
@@ -107,7 +107,7 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
             request.respondError(
                     404,
                     "no-queue",
-                    "there is no queue '%s' in virtual host '%s'".formatted(name, vhost.name()),
+                    "queue '%s' not found in virtual host '%s'".formatted(name, vhost.name()),
                     "");
         }
         return queue;
@@ -157,7 +157,7 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                                         respondRejected(request, reason, message);
                                 case TopologyOutcome.Unknown(String message) ->
                                         request.respondError(
-                                                503, "UNKNOWN", message, "the same call again");
+                                                503, "UNKNOWN", message, "a retry of the same request");
                             }
                         });
         messaging
@@ -178,7 +178,7 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
     private static String auditOutcome(TopologyOutcome outcome) {
         return switch (outcome) {
             case TopologyOutcome.Done done -> done.changed() ? "done" : "nothing to do";
-            case TopologyOutcome.Rejected(var reason, String message) -> "refused: " + message;
+            case TopologyOutcome.Rejected(var reason, String message) -> "rejected: " + message;
             case TopologyOutcome.Unknown(String message) -> "unknown: " + message;
         };
     }
@@ -189,7 +189,7 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
         if (guest || access.user(user).isPresent()) {
             return true;
         }
-        request.respondError(404, "no-user", "there is no user " + user, "");
+        request.respondError(404, "no-user", "user not found: " + user, "");
         return false;
     }
 

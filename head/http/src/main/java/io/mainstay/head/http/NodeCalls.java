@@ -96,7 +96,7 @@ final class NodeCalls {
         if (stepMs != NodeHistory.STEP_MS && stepMs != NodeHistory.LONG_STEP_MS) {
             throw new BadRequestException(
                     "stepMs",
-                    "stepMs is '" + stepMs + "'",
+                    "stepMs has an invalid value: '" + stepMs + "'",
                     NodeHistory.STEP_MS + " or " + NodeHistory.LONG_STEP_MS);
         }
         Map<String, Object> fields = new LinkedHashMap<>(services.history().query(lastMs, stepMs));

@@ -173,7 +173,7 @@ final class QueueCalls {
         String name = request.pathParam(0);
         if (name.startsWith(RESERVED_PREFIX) && vhost.queue(name) == null) {
             throw new BadRequestException(
-                    "name", "the name '" + name + "' is reserved", "names without " + RESERVED_PREFIX);
+                    "name", "queue name '" + name + "' is reserved", "names that do not start with " + RESERVED_PREFIX);
         }
         request.readBody(
                 MessagingCallSupport.BODY_BYTES,
@@ -212,7 +212,7 @@ final class QueueCalls {
             request.respondError(
                     409,
                     "PRECONDITION_FAILED",
-                    "a stream is not purged: '%s' drops what is too old or too much for its arguments"
+                    "cannot purge stream '%s': it drops messages only by its age and size limits"
                             .formatted(queue.name()),
                     "");
         } else if (queue != null) {
@@ -231,7 +231,7 @@ final class QueueCalls {
                     request.respond(200, Map.of("messages", messages));
                 }
                 case CountOutcome.Rejected(var reason, String message) -> {
-                    AdminAuditLog.log(request.principal(), label, "refused: " + message);
+                    AdminAuditLog.log(request.principal(), label, "rejected: " + message);
                     MessagingCallSupport.respondRejected(request, reason, message);
                 }
             }

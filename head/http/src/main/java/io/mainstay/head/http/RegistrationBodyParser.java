@@ -78,7 +78,7 @@ final class RegistrationBodyParser {
             return Integer.parseInt(value);
         }
         throw new BadRequestException(
-                "weight", "the weight is '" + value + "'", "0 to " + MAX_WEIGHT);
+                "weight", "weight has an invalid value: '" + value + "'", "0 to " + MAX_WEIGHT);
     }
 
     static ServiceInstanceStatus parseStatus(@Nullable String value) throws BadRequestException {
@@ -88,6 +88,6 @@ final class RegistrationBodyParser {
             }
         }
         throw new BadRequestException(
-                "status", "the status is '" + value + "'", Arrays.toString(ServiceInstanceStatus.values()));
+                "status", "status has an invalid value: '" + value + "'", Arrays.toString(ServiceInstanceStatus.values()));
     }
 }

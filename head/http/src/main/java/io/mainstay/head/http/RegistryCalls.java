@@ -113,7 +113,7 @@ final class RegistryCalls {
         String name = normalizeService(request.pathParam(0));
         ServiceInstancesView service = registry.view(request.namespace()).service(name);
         if (service == null) {
-            request.respondError(404, "no-service", "there is no service " + name, "");
+            request.respondError(404, "no-service", "service not found: " + name, "");
             return;
         }
         registry.leases(
@@ -202,7 +202,7 @@ final class RegistryCalls {
 
     private void clearWeight(AdminRequest request) throws BadRequestException {
         InstanceKey key = key(request);
-        registry.overrideWeight(key, ServiceRegistry.OWNER_WEIGHT, responder(request, "weight of " + key + " given back"));
+        registry.overrideWeight(key, ServiceRegistry.OWNER_WEIGHT, responder(request, "weight of " + key + " cleared"));
     }
 
     /// Of one service, or of all in the namespace.
@@ -213,7 +213,7 @@ final class RegistryCalls {
                 requested.isEmpty()
                         ? List.copyOf(registry.view(namespace).services().keySet())
                         : List.of(requested);
-        String description = "release of " + namespace + "/" + (requested.isEmpty() ? "*" : requested);
+        String description = "release of eviction protection for " + namespace + "/" + (requested.isEmpty() ? "*" : requested);
         Consumer<ChangeOutcome> response = responder(request, description);
         if (services.isEmpty()) {
             response.accept(new ChangeOutcome.Done(0));
@@ -262,7 +262,7 @@ final class RegistryCalls {
         String enabled = request.query("enabled", "");
         if (!enabled.equals("true") && !enabled.equals("false")) {
             throw new BadRequestException(
-                    "enabled", "enabled is '" + enabled + "'", "true or false");
+                    "enabled", "enabled has an invalid value: '" + enabled + "'", "true or false");
         }
         registry.enableProtection(
                 enabled.equals("true"), responder(request, "protection enabled = " + enabled));
@@ -282,7 +282,7 @@ final class RegistryCalls {
             case ChangeOutcome.Done done ->
                     request.respond(200, Map.of("revision", done.revision()));
             case ChangeOutcome.NotFound notFound ->
-                    request.respondError(404, "no-instance", "there is no such instance", "");
+                    request.respondError(404, "no-instance", "instance not found", "");
             case ChangeOutcome.Rejected rejected ->
                     request.respondError(
                             switch (rejected.reason()) {
@@ -295,7 +295,7 @@ final class RegistryCalls {
                             rejected.message(),
                             "");
             case ChangeOutcome.Unknown unknown ->
-                    request.respondError(503, "UNKNOWN", unknown.message(), "the same call again");
+                    request.respondError(503, "UNKNOWN", unknown.message(), "a retry of the same request");
         }
     }
 }

@@ -57,7 +57,7 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
                 permission,
                 request -> {
                     if (service == null) {
-                        request.respondError(503, "topics", "this node serves no topics", "");
+                        request.respondError(503, "topics", "topics are not available on this node", "");
                     } else {
                         handler.run(request, service);
                     }
@@ -87,7 +87,7 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
     private static @Nullable TopicView findTopic(AdminRequest request, TopicStore logs) {
         TopicView topic = logs.topics().topic(request.pathParam(0));
         if (topic == null) {
-            request.respondError(404, "no-topic", "there is no topic '" + request.pathParam(0) + "'", "");
+            request.respondError(404, "no-topic", "topic not found: '" + request.pathParam(0) + "'", "");
         }
         return topic;
     }
@@ -171,7 +171,7 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
                                         request.respondError(status(reason), reason.name(), message, "");
                                 case TopicChangeOutcome.Unknown(String message) ->
                                         request.respondError(
-                                                503, "UNKNOWN", message, "the same call again");
+                                                503, "UNKNOWN", message, "a retry of the same request");
                             }
                         });
         logs.change(change)
@@ -180,7 +180,7 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
                             AdminAuditLog.log(
                                     request.principal(),
                                     change.toString(),
-                                    outcome instanceof TopicChangeOutcome.Done ? "done" : "not done");
+                                    outcome instanceof TopicChangeOutcome.Done ? "done" : "failed");
                             response.accept(outcome);
                         });
     }
@@ -215,7 +215,7 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
                                         503,
                                         "UNAVAILABLE",
                                         ConsumerGroupAdmin.UNAVAILABLE,
-                                        "the same call again"));
+                                        "a retry of the same request"));
         result.whenComplete(
                 (value, cause) -> {
                     if (cause == null) {
@@ -242,7 +242,7 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
                                 request.respondError(
                                         404,
                                         "no-group",
-                                        "there is no consumer group '" + details.name() + "'",
+                                        "consumer group not found: '" + details.name() + "'",
                                         "");
                             } else {
                                 request.respond(200, groupDetails(details));
@@ -254,7 +254,7 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
     private void resetOffsets(AdminRequest request, ConsumerGroupAdmin service) {
         TopicView topic = logs == null ? null : logs.topics().topic(request.pathParam(1));
         if (topic == null) {
-            request.respondError(404, "no-topic", "there is no topic '" + request.pathParam(1) + "'", "");
+            request.respondError(404, "no-topic", "topic not found: '" + request.pathParam(1) + "'", "");
             return;
         }
         request.readBody(
@@ -283,7 +283,7 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
         } catch (DateTimeParseException | NumberFormatException e) {
             throw new BadRequestException(
                     "bad-target",
-                    "'to' is '%s'".formatted(to),
+                    "'to' has an invalid value: '%s'".formatted(to),
                     "earliest, latest, an offset, or a time such as 2026-12-24T18:00:00Z");
         }
     }
@@ -293,8 +293,8 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
         if (!dryRun) {
             AdminAuditLog.log(
                     request.principal(),
-                    "offsets of group %s in topic %s".formatted(request.pathParam(0), topic.name()),
-                    outcome instanceof ConsumerGroupAdmin.ResetOutcome.Done ? "done" : "not done");
+                    "offset reset of group %s for topic %s".formatted(request.pathParam(0), topic.name()),
+                    outcome instanceof ConsumerGroupAdmin.ResetOutcome.Done ? "done" : "failed");
         }
         switch (outcome) {
             case ConsumerGroupAdmin.ResetOutcome.Rejected(String message) ->

@@ -37,7 +37,7 @@ final class TopicRecordCalls {
             request.respondError(
                     exists ? 503 : 404,
                     "no-partition",
-                    "partition %s of the topic '%s' is not here"
+                    "partition %s of topic '%s' does not exist or is not available on this node"
                             .formatted(partition, request.pathParam(0)),
                     "");
             return;
@@ -54,7 +54,7 @@ final class TopicRecordCalls {
                         key.isEmpty() ? null : key.getBytes(StandardCharsets.UTF_8),
                         count,
                         request.query("bodyBytes", DEFAULT_BODY_BYTES, MAX_BODY_BYTES));
-        AdminAuditLog.log(request.principal(), "looking at records of topic " + topic.name(), "begun");
+        AdminAuditLog.log(request.principal(), "browsing records of topic " + topic.name(), "started");
         Consumer<RecordSearch.Result> response = request.onLoop(result -> respond(request, result));
         logs.search(search).thenAccept(response);
     }
@@ -77,7 +77,7 @@ final class TopicRecordCalls {
         } catch (DateTimeParseException | ArithmeticException e) {
             throw new BadRequestException(
                     "from",
-                    "from is '%s'".formatted(from),
+                    "from has an invalid value: '%s'".formatted(from),
                     "earliest, latest, an offset, or a time such as 2026-12-24T18:00:00Z");
         }
     }

@@ -95,7 +95,7 @@ final class TopologyCalls {
                                         messaging,
                                         new TopologyChange.DeleteVhost(request.pathParam(0)),
                                         "virtual host " + request.pathParam(0),
-                                        "there is no virtual host '" + request.pathParam(0) + "'")));
+                                        "virtual host not found: '" + request.pathParam(0) + "'")));
         routes.add(
                 support.vhostRoute(
                         HttpMethod.GET,
@@ -277,7 +277,7 @@ final class TopologyCalls {
     }
 
     private static String notFoundMessage(String kind, AdminRequest request, VhostView vhost) {
-        return "there is no %s '%s' in virtual host '%s'"
+        return "%s '%s' not found in virtual host '%s'"
                 .formatted(kind, request.pathParam(0), vhost.name());
     }
 
@@ -316,7 +316,7 @@ final class TopologyCalls {
                                 vhost.name(), source, destination, toExchange, key, arguments)
                         : new TopologyChange.Unbind(
                                 vhost.name(), source, destination, toExchange, key, arguments),
-                "%s of '%s' to exchange '%s' with the key '%s'"
+                "%s of '%s' to exchange '%s' with routing key '%s'"
                         .formatted(bind ? "binding" : "unbinding", destination, source, key));
     }
 
@@ -420,7 +420,7 @@ final class TopologyCalls {
             default ->
                     throw new BadRequestException(
                             "body",
-                            "there is no type of queues '" + value + "'",
+                            "unknown queue type '" + value + "'",
                             "classic, quorum, stream");
         };
     }

@@ -73,7 +73,7 @@ final class TransactionCalls {
                 permission,
                 request -> {
                     if (transactions == null) {
-                        request.respondError(503, "transactions", "this node serves no transactions", "");
+                        request.respondError(503, "transactions", "transactions are not available on this node", "");
                     } else {
                         handler.run(transactions, request);
                     }
@@ -162,7 +162,7 @@ final class TransactionCalls {
         }
         throw new BadRequestException(
                 name,
-                name + " is '" + text + "'",
+                name + " has an invalid value: '" + text + "'",
                 Arrays.stream(values).map(TransactionJson::lowerCaseName).collect(Collectors.joining(", ")));
     }
 
@@ -176,7 +176,7 @@ final class TransactionCalls {
                     Long.parseLong(text.substring(0, Math.max(0, dash))), text.substring(dash + 1));
         } catch (NumberFormatException malformed) {
             throw new BadRequestException(
-                    "after", "after is '" + text + "'", "next of an earlier answer");
+                    "after", "after has an invalid value: '" + text + "'", "the 'next' value of an earlier response");
         }
     }
 
@@ -193,7 +193,7 @@ final class TransactionCalls {
         request.respondError(
                 404,
                 "not-found",
-                "there is no transaction " + request.pathParam(0) + ", or it was forgotten",
+                "transaction " + request.pathParam(0) + " not found: it never existed, or is no longer retained",
                 "");
     }
 
@@ -210,7 +210,7 @@ final class TransactionCalls {
                     if (reason.length() > MAX_REASON_LENGTH) {
                         throw new BadRequestException(
                                 "reason",
-                                "reason has " + reason.length() + " characters",
+                                "reason is too long: " + reason.length() + " characters",
                                 "at most " + MAX_REASON_LENGTH);
                     }
                     String user = request.principal().displayName();

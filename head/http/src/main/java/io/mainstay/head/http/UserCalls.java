@@ -139,7 +139,7 @@ final class UserCalls {
             throws BadRequestException {
         String name = existing.name();
         if (request.isCreateOnly()) {
-            UserChangeResponses.respondExists(request, "there is a user " + name + " already");
+            UserChangeResponses.respondExists(request, "user " + name + " already exists");
         } else if (namespaces != null) {
             updateWithNamespaces(request, name, role, password, namespaces);
         } else if (role != null && password != null) {
@@ -152,7 +152,7 @@ final class UserCalls {
                     name, password, responder(request, name, "new password of " + name));
         } else {
             throw new BadRequestException(
-                    "body", "nothing is to be changed", "role, password, namespaces");
+                    "body", "the request has no field to change", "role, password, namespaces");
         }
     }
 
@@ -175,7 +175,7 @@ final class UserCalls {
                     name, namespaces, responder(request, name, "user " + name + scope));
         } else {
             throw new BadRequestException(
-                    "role", "namespaces come with a password, and without the role", roleNames());
+                    "role", "role is required to change namespaces and password together", roleNames());
         }
     }
 
@@ -192,7 +192,7 @@ final class UserCalls {
                 return role;
             }
         }
-        throw new BadRequestException("role", "role is '" + value + "'", roleNames());
+        throw new BadRequestException("role", "role has an invalid value: '" + value + "'", roleNames());
     }
 
     private static String roleNames() {
@@ -205,8 +205,8 @@ final class UserCalls {
             request.respondError(
                     409,
                     "LAST_USER",
-                    name + " is the last user, and other machines can reach this node",
-                    "the removal of the last user on a node that is bound to loopback");
+                    name + " is the last user and cannot be deleted, because other machines can reach this node",
+                    "deleting the last user on a node bound to loopback");
             return;
         }
         Consumer<AccessOutcome> response =
@@ -227,6 +227,6 @@ final class UserCalls {
     }
 
     private static void respondNotFound(AdminRequest request) {
-        request.respondError(404, "no-user", "there is no user " + request.pathParam(0), "");
+        request.respondError(404, "no-user", "user not found: " + request.pathParam(0), "");
     }
 }

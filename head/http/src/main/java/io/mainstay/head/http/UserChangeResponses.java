@@ -12,7 +12,7 @@ final class UserChangeResponses {
     private UserChangeResponses() {}
 
     static void respondExists(AdminRequest request, String message) {
-        request.respondError(412, "exists", message, "the call without If-None-Match, which changes it");
+        request.respondError(412, "exists", message, "the same request without If-None-Match, which updates it");
     }
 
     /// Answers with `extraFields` and the revision, and leaves a line in the audit log.
@@ -35,7 +35,7 @@ final class UserChangeResponses {
                 request.respond(status, fields);
             }
             case AccessOutcome.NotFound notFound ->
-                    request.respondError(404, "no-user", "there is no such user or token", "");
+                    request.respondError(404, "no-user", "user or token not found", "");
             case AccessOutcome.Rejected rejected ->
                     request.respondError(
                             switch (rejected.reason()) {
@@ -48,7 +48,7 @@ final class UserChangeResponses {
                             rejected.message(),
                             "");
             case AccessOutcome.Unknown unknown ->
-                    request.respondError(503, "UNKNOWN", unknown.message(), "the same call again");
+                    request.respondError(503, "UNKNOWN", unknown.message(), "a retry of the same request");
         }
     }
 }

@@ -54,7 +54,7 @@ final class ZnodeCalls {
     private static String parsePath(AdminRequest request) throws BadRequestException {
         String path = request.query("path", ZnodePath.ROOT);
         if (!ZnodePath.isValid(path)) {
-            throw new BadRequestException("path", "path is '" + path + "'", "/name/name");
+            throw new BadRequestException("path", "path has an invalid value: '" + path + "'", "/name/name");
         }
         return path;
     }
@@ -170,7 +170,7 @@ final class ZnodeCalls {
         if (data != null && data.length > max) {
             throw new BadRequestException(
                     "data",
-                    "the data has %,d bytes".formatted(data.length),
+                    "the znode data is too large: %,d bytes".formatted(data.length),
                     "%,d (coordination.max-request-bytes)".formatted(max));
         }
         return data;
@@ -185,7 +185,7 @@ final class ZnodeCalls {
         try {
             return Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException malformed) {
-            throw new BadRequestException("base64", "base64 cannot be decoded", "Base64");
+            throw new BadRequestException("base64", "field 'base64' is not valid Base64", "Base64");
         }
     }
 
@@ -253,7 +253,7 @@ final class ZnodeCalls {
                             AdminAuditLog.log(
                                     request.principal(),
                                     "%d changes at znode %s".formatted(changes.size(), path),
-                                    firstError(outcome) == null ? "done" : "refused");
+                                    firstError(outcome) == null ? "done" : "rejected");
                             respond(request, path, outcome);
                         }));
     }
@@ -276,15 +276,15 @@ final class ZnodeCalls {
         }
         switch (error) {
             case NO_NODE -> respondNoNode(request, path);
-            case NODE_EXISTS -> request.respondError(409, error.name(), path + " exists already", "");
+            case NODE_EXISTS -> request.respondError(409, error.name(), path + " already exists", "");
             case BAD_VERSION ->
-                    request.respondError(409, error.name(), path + " was changed by somebody", "");
+                    request.respondError(409, error.name(), path + " was changed concurrently: its version does not match", "");
             case NOT_EMPTY -> request.respondError(409, error.name(), path + " has children", "all=true");
             case NO_CHILDREN_FOR_EPHEMERALS ->
                     request.respondError(
-                            409, error.name(), "the parent ends with a session: no children", "");
+                            409, error.name(), "the parent is an ephemeral znode, which cannot have children", "");
             case QUOTA_EXCEEDED ->
-                    request.respondError(409, error.name(), "a quota stands against it", "");
+                    request.respondError(409, error.name(), "the change would exceed a quota", "");
             case TREE_FULL ->
                     request.respondError(
                             409,
@@ -292,10 +292,10 @@ final class ZnodeCalls {
                             "the znodes would exceed coordination.max-tree-bytes",
                             "");
             case BAD_ARGUMENTS, INVALID_ACL, NO_AUTH, ROLLED_BACK ->
-                    request.respondError(400, error.name(), path + " cannot be changed so", "");
+                    request.respondError(400, error.name(), path + " cannot be changed: invalid arguments or ACL", "");
             case SESSION_EXPIRED, SESSION_MOVED, UNAVAILABLE ->
-                    request.respondError(503, error.name(), "the node cannot take changes now", "");
-            case UNKNOWN -> request.respondError(503, error.name(), "it may have happened", "");
+                    request.respondError(503, error.name(), "the node is temporarily unavailable for writes", "");
+            case UNKNOWN -> request.respondError(503, error.name(), "the outcome is unknown: the change may have been applied", "");
         }
     }
 
@@ -303,7 +303,7 @@ final class ZnodeCalls {
         request.respondError(
                 404,
                 "NO_NODE",
-                "there is no znode " + path + ", or no parent for it",
-                "parents=true makes them");
+                "znode " + path + " or its parent does not exist",
+                "parents=true, to create missing parents");
     }
 }

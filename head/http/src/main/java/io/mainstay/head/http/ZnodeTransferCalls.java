@@ -55,7 +55,7 @@ final class ZnodeTransferCalls {
         long ttlMs = znode.longValue("ttlMs", 0, Znode.MAX_TTL_MS);
         boolean container = znode.booleanValue("container", false);
         if (container && ttlMs > 0) {
-            throw new BadRequestException("ttlMs", "a container has no ttlMs", "one of them");
+            throw new BadRequestException("ttlMs", "a container znode cannot have ttlMs", "either container or ttlMs");
         }
         ImportedZnode imported =
                 new ImportedZnode(
@@ -85,7 +85,7 @@ final class ZnodeTransferCalls {
         AdminAuditLog.log(
                 request.principal(),
                 "import of %d znodes".formatted(count),
-                outcome instanceof ImportOutcome.Imported ? "done" : "refused");
+                outcome instanceof ImportOutcome.Imported ? "done" : "rejected");
         switch (outcome) {
             case ImportOutcome.Imported(long zxid) ->
                     request.respond(200, Map.of("imported", count, "zxid", zxid));
@@ -106,13 +106,13 @@ final class ZnodeTransferCalls {
                     body.rejectUnknownFields();
                     if (!ZnodePath.isValid(path)) {
                         throw new BadRequestException(
-                                "path", "path is '" + path + "'", "/name/name");
+                                "path", "path has an invalid value: '" + path + "'", "/name/name");
                     }
                     boolean within =
                             after.equals(path) || after.startsWith(ZnodePath.child(path, ""));
                     if (!after.isEmpty() && !(within && ZnodePath.isValid(after))) {
                         throw new BadRequestException(
-                                "after", "after is '" + after + "'", "path, or a path below it");
+                                "after", "after has an invalid value: '" + after + "'", "the value of 'path', or a path below it");
                     }
                     Consumer<Runnable> onLoop = request.onLoop(Runnable::run);
                     coordination.sync(

@@ -96,7 +96,7 @@ class AccessCallsTest {
     @Test
     void portsAreClosedAndOpenedByNameAndUnauthenticatedClientsAreListed() throws Exception {
         assertThat(api.put("/access", "{\"close\":[\"eureka\"]}").message())
-                .contains("no users who could come in");
+                .contains("cannot require credentials while there are no users");
         assertThat(messagingUser("rabbit", "administrator").get())
                 .isInstanceOf(AccessOutcome.Done.class);
         String[] rabbit = AdminFixture.as("rabbit");

@@ -56,7 +56,7 @@ class AdminAuthenticationTest {
     void rejectionListsAllowedRoles() throws Exception {
         api.createUsers();
         Response response = api.delete("/registry/instances/A/a", AdminFixture.as("viewer"));
-        assertThat(response.message()).contains("viewer is a VIEWER").contains("DELETE");
+        assertThat(response.message()).contains("'viewer' with role VIEWER").contains("DELETE");
         assertThat(response.text("allowed")).isEqualTo("ADMIN, OPERATOR");
     }
 
@@ -259,7 +259,7 @@ class AdminAuthenticationTest {
                 .anyMatch(line -> line.startsWith("token ci of operator by root: Done"))
                 .anyMatch(line -> line.startsWith("new password of viewer by root: Done"))
                 .anyMatch(line -> line.startsWith("sign-in from ") && line.contains("by operator"))
-                .anyMatch(line -> line.contains("new user eve") && line.contains("Refused"))
+                .anyMatch(line -> line.contains("new user eve") && line.contains("INVALID"))
                 .anyMatch(line -> line.startsWith("cancel default/A/a?forged by operator"));
         assertThat(all)
                 .doesNotContain(token, password, AdminFixture.ROOT_PASSWORD, "short", "guessed");

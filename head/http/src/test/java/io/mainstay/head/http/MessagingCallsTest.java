@@ -191,7 +191,7 @@ class MessagingCallsTest {
         assertThat(queue.path("delivered").intValue()).isZero();
         assertThat(queue.path("ready").intValue()).isEqualTo(4);
         assertThat(call("GET", "queues/q/messages?count=101", "").message())
-                .isEqualTo("count is '101'");
+                .isEqualTo("count has an invalid value: '101'");
     }
 
     @Test
@@ -345,7 +345,7 @@ class MessagingCallsTest {
         page = call("GET", "queues?page=1&pageSize=1&sort=ready&reverse=true", "").json();
         assertThat(page.path("items").path(0).path("name").stringValue()).isEqualTo("a2");
         assertThat(page.path("items").path(0).path("publishRate").isNumber()).isTrue();
-        assertThat(call("GET", "queues?sort=size", "").message()).isEqualTo("sort is 'size'");
+        assertThat(call("GET", "queues?sort=size", "").message()).isEqualTo("sort has an invalid value: 'size'");
         assertThat(call("GET", "queues", "").json().propertyNames()).containsExactly("items");
     }
 

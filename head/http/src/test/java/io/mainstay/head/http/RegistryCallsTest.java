@@ -101,8 +101,8 @@ class RegistryCallsTest {
             delimiter = '|',
             textBlock =
                     """
-                    {"port":80}                                     | host            | a text
-                    {"host":" ","port":80}                          | host            | a text
+                    {"port":80}                                     | host            | a string
+                    {"host":" ","port":80}                          | host            | a string
                     {"host":"h"}                                    | port            | port, securePort or both
                     {"host":"h","port":"80"}                        | port            | 0 to 65535
                     {"host":"h","port":70000}                       | port            | 0 to 65535
@@ -112,8 +112,8 @@ class RegistryCallsTest {
                     {"host":"h","port":80,"status":"up"}            | status          | [UP, DOWN, STARTING, OUT_OF_SERVICE, UNKNOWN]
                     {"host":"h","port":80,"leaseDurationMs":86400001} | leaseDurationMs | 100 to 86400000
                     {"host":"h","port":80,"leaseDurationMs":500,"leaseIntervalMs":501} | leaseIntervalMs | 100 to 500
-                    {"host":"h","port":80,"metadata":{"a":1}}       | metadata.a      | a text
-                    {"host":"h","port":80,"metadata":[]}            | metadata        | an object of texts
+                    {"host":"h","port":80,"metadata":{"a":1}}       | metadata.a      | a string
+                    {"host":"h","port":80,"metadata":[]}            | metadata        | an object with string values
                     {"host":"h","port":80,"hots":"x"}               | field           | attributes, host, ip, labels, leaseDurationMs, leaseIntervalMs, metadata, port, securePort, secureVip, status, vip, weight, zone
                     {"host":"h\\u0007","port":80}                   | INVALID         | ''
                     """)
@@ -154,7 +154,7 @@ class RegistryCallsTest {
 
         Response wrong = api.put(STORED + "/status?value=away", "");
         assertThat(wrong.status()).isEqualTo(400);
-        assertThat(wrong.message()).isEqualTo("the status is 'away'");
+        assertThat(wrong.message()).isEqualTo("status has an invalid value: 'away'");
     }
 
     @Test

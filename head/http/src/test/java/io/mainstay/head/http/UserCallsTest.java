@@ -72,7 +72,7 @@ class UserCallsTest {
 
         Response anonymous = api.get("/overview");
         assertThat(anonymous.status()).isEqualTo(401);
-        assertThat(anonymous.message()).contains("has users");
+        assertThat(anonymous.message()).contains("Authentication required");
         assertThat(anonymous.header("WWW-Authenticate")).contains("Basic realm", "Bearer realm");
         assertThat(api.get("/overview", AdminFixture.basic("root", password)).status())
                 .isEqualTo(200);
@@ -114,7 +114,7 @@ class UserCallsTest {
                     """
                     ann       | {"role":"KING"}                        | role     | [ADMIN, OPERATOR, VIEWER, SERVICE, CLIENT]
                     ann       | {}                                     | role     | [ADMIN, OPERATOR, VIEWER, SERVICE, CLIENT]
-                    ann       | {"role":7}                             | role     | a text
+                    ann       | {"role":7}                             | role     | a string
                     ann       | {"role":"VIEWER","passwort":"x"}       | field    | namespaces, password, role
                     ann       | {"role":"VIEWER","role":"ADMIN"}       | json     | an object
                     ann       | ["role"]                               | json     | an object

@@ -68,7 +68,7 @@ record AclCalls(AclStore acls) {
         acls.change(added, List.of())
                 .thenAccept(
                         problem -> {
-                            audit(call, "making", added, problem);
+                            audit(call, "Creating", added, problem);
                             if (!problem.isEmpty()) {
                                 response.results().stream()
                                         .filter(each -> each.errorCode() == Errors.NONE.code())
@@ -100,26 +100,26 @@ record AclCalls(AclStore acls) {
     /// What would never have an effect is refused, so that nobody relies on it.
     private static @Nullable String validate(KafkaAcl acl) {
         if (!RESOURCES.contains(acl.resource())) {
-            return "ACLs are of topics, groups and transactional ids; what concerns the whole cluster goes by the roles of users";
+            return "ACLs apply to topics, groups and transactional ids only; cluster-wide permissions come from user roles";
         }
         if (acl.pattern() != KafkaAcl.LITERAL && acl.pattern() != KafkaAcl.PREFIXED) {
-            return "the pattern is literal or prefixed";
+            return "Pattern type must be LITERAL or PREFIXED";
         }
         if (acl.name().isEmpty() || acl.name().length() > MAX_CHARACTERS) {
-            return "the name of the resource has 1 to 1024 characters";
+            return "Resource name must have 1 to 1024 characters";
         }
         if (!acl.principal().matches("User:.{1,1024}")
                 || acl.host().isEmpty()
                 || acl.host().length() > MAX_CHARACTERS) {
-            return "the principal is User: and a name, or User:*; the host an address or *";
+            return "Principal must be User:NAME or User:*, and host must be an address or *";
         }
         AclOperation operation = AclOperation.fromCode(acl.operation());
         if (operation == AclOperation.ANY || operation == AclOperation.UNKNOWN) {
-            return "there is no such operation";
+            return "Operation must not be ANY or UNKNOWN";
         }
         return acl.permission() == KafkaAcl.ALLOW || acl.permission() == KafkaAcl.DENY
                 ? null
-                : "an ACL allows or denies";
+                : "Permission type must be ALLOW or DENY";
     }
 
     void describe(KafkaCall call) {
@@ -204,7 +204,7 @@ record AclCalls(AclStore acls) {
         acls.change(List.of(), removed)
                 .thenAccept(
                         problem -> {
-                            audit(call, "deleting", removed, problem);
+                            audit(call, "Deleting", removed, problem);
                             if (!problem.isEmpty()) {
                                 response.filterResults()
                                         .forEach(

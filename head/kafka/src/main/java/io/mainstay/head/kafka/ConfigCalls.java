@@ -214,7 +214,7 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
             return CompletableFuture.completedFuture(
                     new AlterResult(
                             Errors.INVALID_REQUEST,
-                            "only settings of topics and groups are changed here; those of a node stand in its configuration"));
+                            "Only topic and group configs can be altered; change node settings in the node's configuration"));
         }
         TopicChange change = new TopicChange.Configure(name, changes);
         return (validateOnly ? logs.dryRun(change) : logs.change(change))

@@ -152,7 +152,7 @@ final class FetchOperation {
 
         synchronized ReadOutcome outcome() {
             if (outcome == null) {
-                throw new IllegalStateException("nothing was read");
+                throw new IllegalStateException("Read has not completed");
             }
             return outcome;
         }

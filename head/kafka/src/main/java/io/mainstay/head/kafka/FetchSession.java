@@ -97,7 +97,7 @@ final class FetchSession implements AutoCloseable {
                 try {
                     current.close();
                 } catch (Exception e) {
-                    throw new IllegalStateException("a watch cannot be ended", e);
+                    throw new IllegalStateException("Cannot close a partition watch", e);
                 }
             }
         }

@@ -292,7 +292,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         ApiKeys key = header.apiKey();
         if (!dispatcher.supports(key, header.apiVersion())) {
             throw new IOException(
-                    "%s version %d is not served".formatted(key.name, header.apiVersion()));
+                    "%s version %d is not supported".formatted(key.name, header.apiVersion()));
         }
         RequestContext requestContext = requestContext(context, header);
         throttle.startTiming(requestContext);
@@ -321,7 +321,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         }
         ClientPrincipal user = roleAuthorizer.currentUser(caller());
         if (user == null && key != ApiKeys.API_VERSIONS) {
-            throw new IOException("%s of somebody who has not signed in".formatted(key.name));
+            throw new IOException("%s request before authentication".formatted(key.name));
         }
         if (user != null && key != ApiKeys.API_VERSIONS && !KafkaRoleAuthorizer.isAllowed(user, key)) {
             call.reject(Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
@@ -336,7 +336,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     private KafkaClientState caller() {
         KafkaClientState known = caller;
         if (known == null) {
-            throw new IllegalStateException("a request before its connection");
+            throw new IllegalStateException("Request received before the connection became active");
         }
         return known;
     }
@@ -394,7 +394,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
                 pending.response =
                         KafkaResponseEncoder.write(context.alloc(), requestContext.header, requestContext.apiVersion(), message);
             } catch (RuntimeException e) {
-                LOG.error("an answer to {} cannot be written", requestContext.header, e);
+                LOG.error("Cannot serialize the response to {}", requestContext.header, e);
                 closing = true;
                 context.close();
                 return;
@@ -409,7 +409,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
             } else if (first.failure != null) {
                 // Only a disconnect makes such a producer refresh its metadata.
                 LOG.info(
-                        "Kafka client {} is disconnected: a produce request with acks=0 failed with {}",
+                        "Disconnecting Kafka client {}: a produce request with acks=0 failed with {}",
                         caller().remote(),
                         first.failure);
                 inFlight.forEach(later -> ReferenceCountUtil.release(later.response));
@@ -456,7 +456,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     private void closeOnError(ChannelHandlerContext context, Exception cause) {
         closing = true;
         LOG.info(
-                "Kafka client {} is disconnected: {}",
+                "Disconnecting Kafka client {}: {}",
                 context.channel().remoteAddress(),
                 cause.getMessage() == null ? cause.toString() : cause.getMessage());
         context.close();
@@ -466,15 +466,15 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         inputBroken |= !(cause instanceof IOException);
         if (cause instanceof IOException || cause instanceof UncheckedIOException) {
-            LOG.debug("Kafka client {} is gone", context.channel().remoteAddress(), cause);
+            LOG.debug("Connection to Kafka client {} lost", context.channel().remoteAddress(), cause);
         } else if (cause.getCause() instanceof javax.net.ssl.SSLException
                 || cause instanceof TooLongFrameException) {
             LOG.info(
-                    "Kafka client {} is disconnected: {}",
+                    "Disconnecting Kafka client {}: {}",
                     context.channel().remoteAddress(),
                     cause.getMessage());
         } else {
-            LOG.warn("Kafka client {}", context.channel().remoteAddress(), cause);
+            LOG.warn("Unexpected error on the connection of Kafka client {}", context.channel().remoteAddress(), cause);
         }
         context.close();
     }

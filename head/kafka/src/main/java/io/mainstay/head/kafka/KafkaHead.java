@@ -88,7 +88,7 @@ final class KafkaHead implements Head {
             case SASL -> new AccessAuthenticator(access, true);
             case NONE -> {
                 LOG.warn(
-                        "Kafka listener {} on {}:{} admits every client without authentication, as User:ANONYMOUS",
+                        "Kafka listener {} on {}:{} accepts every client without authentication, as User:ANONYMOUS",
                         listener.id(),
                         listener.host(),
                         listener.port());

@@ -17,8 +17,8 @@ import java.util.List;
 /// Kafka's protocol, as a part of the node.
 public final class KafkaHeadFactory implements HeadFactory {
 
-    static final HeadPort PLAIN = new HeadPort("kafka", 9092, "Kafka's protocol");
-    static final HeadPort TLS = new HeadPort("kafka-tls", 9093, "Kafka's protocol over TLS", true);
+    static final HeadPort PLAIN = new HeadPort("kafka", 9092, "Kafka protocol");
+    static final HeadPort TLS = new HeadPort("kafka-tls", 9093, "Kafka protocol over TLS", true);
 
     @Override
     public List<HeadPort> ports() {
@@ -44,35 +44,35 @@ public final class KafkaHeadFactory implements HeadFactory {
                         Type.SWITCH,
                         "kafka.create-topics",
                         "true",
-                        "Whether a topic that a Kafka client asks for is created if it does not exist."),
+                        "Create a missing topic automatically when a Kafka client requests it."),
                 Setting.number(
                         "kafka.partitions",
                         "1",
                         "partitions",
                         1,
                         10_000,
-                        "Partitions of a topic that is created without saying how many."),
+                        "Default number of partitions for a new topic."),
                 Setting.number(
                         "kafka.transaction-max-timeout-ms",
                         "900000",
                         "milliseconds",
                         1,
                         Integer.MAX_VALUE,
-                        "Longest transaction.timeout.ms that a Kafka producer may ask for, as Kafka's transaction.max.timeout.ms."),
+                        "Maximum transaction.timeout.ms that a Kafka producer may request; equivalent to Kafka's transaction.max.timeout.ms."),
                 Setting.number(
                         "kafka.max-connections",
                         "10000",
                         "connections",
                         1,
                         1_000_000,
-                        "Connections of Kafka clients that are let in, on all listeners together."),
+                        "Maximum number of Kafka client connections, across all listeners."),
                 Setting.number(
                         "kafka.request-max-bytes",
                         "100MiB",
                         "bytes",
                         1 << 20,
                         100 << 20,
-                        "Largest request of a Kafka client; a larger one ends its connection."));
+                        "Maximum size of a Kafka request. A larger request closes its connection."));
     }
 
     @Override

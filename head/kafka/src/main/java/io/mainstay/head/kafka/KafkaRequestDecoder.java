@@ -112,7 +112,7 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
     private void reserve(ChannelHandlerContext context, int length) {
         if (!authenticated.getAsBoolean()) {
             throw new TooLongFrameException(
-                    "a request of %d bytes before authentication".formatted(length));
+                    "request of %d bytes is too large before authentication".formatted(length));
         }
         RequestMemory.Reservation[] holder = new RequestMemory.Reservation[1];
         Runnable granted =
@@ -152,7 +152,7 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
         int bytes = partial == null ? 0 : partial.readableBytes();
         if (bytes - bytesAtLastCheck < LARGE_BYTES) {
             LOG.info(
-                    "Kafka client {} is disconnected: it sent only {} bytes of a large request in {} s",
+                    "Disconnecting Kafka client {}: it sent only {} bytes of a large request in {} s",
                     context.channel().remoteAddress(),
                     bytes - bytesAtLastCheck,
                     PROGRESS_SECONDS);

@@ -257,7 +257,7 @@ final class KafkaRequestDispatcher {
         } catch (ApiException rejected) {
             call.reject(rejected);
         } catch (RuntimeException e) {
-            LOG.error("{} of Kafka client {} failed", key.name, call.context().clientId(), e);
+            LOG.error("Request {} from Kafka client {} failed", key.name, call.context().clientId(), e);
             call.reject(Errors.UNKNOWN_SERVER_ERROR.exception());
         }
     }

@@ -32,7 +32,7 @@ final class KafkaResponseEncoder {
 
         @Override
         public RecordsSend<? extends BaseRecords> toSend() {
-            throw new UnsupportedOperationException("answers are written by this head");
+            throw new UnsupportedOperationException("Records are serialized by the response encoder, not through a Send");
         }
     }
 

@@ -114,8 +114,8 @@ final class KafkaRoleAuthorizer {
     /// Why somebody may not.
     static String rejectionReason(ClientPrincipal user) {
         return user.canAccess(NAMESPACE)
-                ? "this user may not use topics"
-                : "the user %s is bound to %s, and topics are in the namespace %s"
+                ? "This user is not authorized to use topics"
+                : "User %s is restricted to %s, but topics are in namespace '%s'"
                         .formatted(user.displayName(), user.namespaces(), NAMESPACE);
     }
 }

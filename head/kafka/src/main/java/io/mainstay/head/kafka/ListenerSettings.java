@@ -63,10 +63,10 @@ final class ListenerSettings {
         addDefault(PLAIN, null);
         addDefault(TLS, nodeKeys);
         byName(LISTENERS, "://").forEach(this::addNamed);
-        rejectUnused(ADVERTISED, advertised, "no listener");
-        rejectUnused(SECURITY, security, "no listener of " + LISTENERS);
-        rejectUnused(CERTIFICATES, certificates, "no TLS listener of " + LISTENERS);
-        rejectUnused(KEYS, keys, "no TLS listener of " + LISTENERS);
+        rejectUnused(ADVERTISED, advertised, "not a listener");
+        rejectUnused(SECURITY, security, "not a listener in " + LISTENERS);
+        rejectUnused(CERTIFICATES, certificates, "not a TLS listener in " + LISTENERS);
+        rejectUnused(KEYS, keys, "not a TLS listener in " + LISTENERS);
     }
 
     static List<Setting> settings() {
@@ -75,20 +75,20 @@ final class ListenerSettings {
                         Type.TEXT,
                         ADVERTISED_HOST,
                         "",
-                        "Name or address at which Kafka clients reach this node, with host:port if the port is another one for them, too; empty: where they connected to."),
+                        "Host name or address that Kafka clients use to reach this node; use host:port if their port differs too. If empty, the address that the client connected to."),
                 list(
                         LISTENERS,
-                        "Named Kafka listeners beside the two default ports, each as NAME://host:port; without a host it binds the address of the key bind."),
+                        "Named Kafka listeners in addition to the two default ports, each as NAME://host:port. Without a host, a listener binds to the address in the bind setting."),
                 list(
                         ADVERTISED,
-                        "Addresses that clients of a listener are sent to, each as NAME://host or NAME://host:port; the default ports are named kafka and kafka-tls."),
+                        "Addresses advertised to the clients of each listener, as NAME://host or NAME://host:port. The default ports are named kafka and kafka-tls."),
                 list(
                         SECURITY,
-                        "Security of named listeners, each as NAME:PROTOCOL with PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL; the first two admit every client as User:ANONYMOUS."),
+                        "Security protocol of each named listener, as NAME:PROTOCOL with PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. The first two accept every client as User:ANONYMOUS."),
                 list(
                         CERTIFICATES,
                         "PEM certificate chains of named TLS listeners, each as NAME:path; default: tls.certificate."),
-                list(KEYS, "PEM keys of those certificates, each as NAME:path."));
+                list(KEYS, "PEM private keys for kafka.listener-certificates, each as NAME:path."));
     }
 
     private static Setting list(String key, String description) {
@@ -111,7 +111,7 @@ final class ListenerSettings {
             if (index < 0 || !NAME.matcher(entry.substring(0, index)).matches()) {
                 reject(
                         key,
-                        "has '%s', allowed: a listener's name, '%s' and a value",
+                        "has the invalid entry '%s' (expected: a listener name, '%s' and a value)",
                         entry,
                         separator);
                 continue;
@@ -131,7 +131,7 @@ final class ListenerSettings {
         if (!defaultHost.isEmpty() && AdvertisedAddress.parse(defaultHost) == null && !port.tlsOnly()) {
             reject(
                     ADVERTISED_HOST,
-                    "is '%s', allowed: host, or host:port with a port from 1 to 65535",
+                    "has the invalid value '%s' (allowed: host, or host:port with a port from 1 to 65535)",
                     defaultHost);
         }
         if (PLAIN.isEnabled(values) && (!port.tlsOnly() || (tls != null && port.isEnabled(values)))) {
@@ -165,7 +165,7 @@ final class ListenerSettings {
                 || (colon > 0 && (host == null || host.port() != 0))) {
             reject(
                     LISTENERS,
-                    "has '%s://%s', allowed: NAME://host:port or NAME://:port",
+                    "has the invalid entry '%s://%s' (allowed: NAME://host:port or NAME://:port)",
                     name,
                     address);
             return;
@@ -186,7 +186,7 @@ final class ListenerSettings {
                         other ->
                                 reject(
                                         LISTENERS,
-                                        "gives %s port %d, which the listener %s has; kafka.enabled=false turns the default ports off",
+                                        "gives %s port %d, which listener %s already uses; set kafka.enabled=false to turn the default ports off",
                                         name,
                                         listener.port(),
                                         other.id()));
@@ -209,7 +209,7 @@ final class ListenerSettings {
         if (text != null && (parsed == null || isWildcard(parsed.host()))) {
             reject(
                     ADVERTISED,
-                    "has '%s://%s', allowed: a host that clients can reach, with or without a port",
+                    "has the invalid entry '%s://%s' (allowed: a host that clients can reach, with an optional port)",
                     name,
                     text);
         }

@@ -68,7 +68,7 @@ record MetadataCalls(
             boolean hasId = !topic.topicId().equals(Uuid.ZERO_UUID);
             if (hasId ? call.version() < FIRST_VERSION_WITH_IDS : topic.name() == null) {
                 throw new InvalidRequestException(
-                        "A topic needs a name, or from version 12 on a name or an id");
+                        "Each topic needs a name, or an id from Metadata version 12 on");
             }
             if (hasId) {
                 ids.add(topic.topicId());

@@ -93,15 +93,15 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
         PartitionResult result = new PartitionResult().setPartitionId(partition);
         if (topic == null || !topic.hasPartition(partition)) {
             return result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
-                    .setErrorMessage("there is no such partition");
+                    .setErrorMessage("Partition does not exist");
         }
         return logs.leadership(topic, partition) == null
                 ? result.setErrorCode(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE.code())
                         .setErrorMessage(
-                                "nobody leads it: its copies elect a leader by themselves when a majority of their nodes is there")
+                                "Partition has no leader; its replicas elect one automatically once a majority of their nodes is up")
                 : result.setErrorCode(Errors.ELECTION_NOT_NEEDED.code())
                         .setErrorMessage(
-                                "it has a leader; 'mainstay cluster rebalance' moves some");
+                                "Partition already has a leader; use 'mainstay cluster rebalance' to move leaders");
     }
 
     /// Copies of topics move with those of all queues, and not partition by partition.
@@ -128,11 +128,11 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
                 new ReassignablePartitionResponse().setPartitionIndex(requested.partitionIndex());
         if (topic == null || !topic.hasPartition(requested.partitionIndex())) {
             return result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
-                    .setErrorMessage("there is no such partition");
+                    .setErrorMessage("Partition does not exist");
         }
         if (requested.replicas() == null) {
             return result.setErrorCode(Errors.NO_REASSIGNMENT_IN_PROGRESS.code())
-                    .setErrorMessage("no partition is being moved");
+                    .setErrorMessage("No reassignment is in progress");
         }
         TopicStore.Leadership leadership = logs.leadership(topic, requested.partitionIndex());
         List<Integer> replicas = leadership == null ? List.of(logs.nodeId()) : leadership.replicas();
@@ -141,7 +141,7 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
                 ? result
                 : result.setErrorCode(Errors.INVALID_REPLICA_ASSIGNMENT.code())
                         .setErrorMessage(
-                                "copies of all topics lie on the nodes %s; 'mainstay cluster replace' gives those of one node to another"
+                                "Replicas of all topics are hosted on nodes %s; use 'mainstay cluster replace' to move a node's replicas to another node"
                                         .formatted(new TreeSet<>(replicas)));
     }
 }

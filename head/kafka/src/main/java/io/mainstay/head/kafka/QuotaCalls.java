@@ -55,7 +55,7 @@ record QuotaCalls(QuotaStore quotas) {
                 .thenAccept(
                         problem -> {
                             AUDIT.info(
-                                    "changing {} quotas by {}: {}",
+                                    "Changing {} quotas by {}: {}",
                                     changes.size(),
                                     call.context().principal().getName(),
                                     problem.isEmpty() ? "done" : "not done");
@@ -91,7 +91,7 @@ record QuotaCalls(QuotaStore quotas) {
         for (AlterClientQuotasRequestData.EntityData part : entry.entity()) {
             String name = part.entityName();
             if (name != null && (name.isEmpty() || name.length() > MAX_CHARACTERS)) {
-                throw new InvalidRequestException("a name has 1 to 1024 characters");
+                throw new InvalidRequestException("Entity name must have 1 to 1024 characters");
             }
             String ownerName = name == null ? QuotaEntity.DEFAULT : name;
             switch (part.entityType()) {
@@ -99,12 +99,12 @@ record QuotaCalls(QuotaStore quotas) {
                 case ClientQuotaEntity.CLIENT_ID -> client = ownerName;
                 default ->
                         throw new InvalidRequestException(
-                                "quotas are for 'user', 'client-id' or both, not for '%s'"
+                                "Unsupported entity type '%s' (allowed: 'user', 'client-id' or both)"
                                         .formatted(part.entityType()));
             }
         }
         if (user == null && client == null) {
-            throw new InvalidRequestException("a quota is for a user, a client id, or both");
+            throw new InvalidRequestException("A quota must apply to a user, a client id, or both");
         }
         if (entry.ops().stream().map(OpData::key).distinct().count() < entry.ops().size()) {
             throw new InvalidRequestException("A quota key appears twice");
@@ -121,7 +121,7 @@ record QuotaCalls(QuotaStore quotas) {
         QuotaKind kind = QuotaKind.of(op.key());
         if (kind == null) {
             throw new InvalidRequestException(
-                    "there is no quota '%s', but producer_byte_rate, consumer_byte_rate and request_percentage"
+                    "Unknown quota '%s' (allowed: producer_byte_rate, consumer_byte_rate, request_percentage)"
                             .formatted(op.key()));
         }
         if (op.remove()) {
@@ -129,7 +129,7 @@ record QuotaCalls(QuotaStore quotas) {
         }
         if (!(op.value() > 0) || Double.isInfinite(op.value())) {
             throw new InvalidRequestException(
-                    "%s is above 0, not %s".formatted(op.key(), op.value()));
+                    "%s must be above 0, but is %s".formatted(op.key(), op.value()));
         }
         return new Change(owner, kind, op.value());
     }
@@ -182,7 +182,7 @@ record QuotaCalls(QuotaStore quotas) {
                     };
             if (!valid) {
                 throw new InvalidRequestException(
-                        "Match type %d is unknown or does not fit its name"
+                        "Match type %d is unknown or inconsistent with the entity name"
                                 .formatted(component.matchType()));
             }
         }

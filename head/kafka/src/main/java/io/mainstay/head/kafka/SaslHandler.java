@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 final class SaslHandler {
 
     private static final String PLAIN = "PLAIN";
-    private static final String INVALID_CREDENTIALS = "the user or the password is wrong";
+    private static final String INVALID_CREDENTIALS = "Invalid username or password";
     private static final List<String> MECHANISMS =
             List.of(
                     PLAIN,
@@ -98,7 +98,7 @@ final class SaslHandler {
             call.respond(
                     errorResponse(
                             Errors.ILLEGAL_SASL_STATE,
-                            "SaslHandshake comes before SaslAuthenticate"));
+                            "SaslHandshake must precede SaslAuthenticate"));
             return;
         }
         byte[] token = call.data(SaslAuthenticateRequestData.class).authBytes();
@@ -200,7 +200,7 @@ final class SaslHandler {
 
     private static String errorMessage(AuthResult verdict) {
         return switch (verdict) {
-            case AuthResult.Unavailable _ -> "who you are cannot be checked now; try again";
+            case AuthResult.Unavailable _ -> "Credentials cannot be verified right now; try again";
             case AuthResult.Granted(ClientPrincipal principal) -> KafkaRoleAuthorizer.rejectionReason(principal);
             case AuthResult.Denied _, AuthResult.NeedsFullCheck _ -> INVALID_CREDENTIALS;
         };

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /// Secrets for SCRAM by Kafka's admin client and `kafka-configs.sh`, of users who are there.
 record ScramCalls(AccessControl access) {
 
-    private static final String UNKNOWN_USER = "there is no such user; 'mainstay user add' makes one";
+    private static final String UNKNOWN_USER = "User does not exist; create it with 'mainstay user add'";
     private static final String DUPLICATE_USER = "The request names the user more than once";
 
     void describe(KafkaCall call) {
@@ -73,7 +73,7 @@ record ScramCalls(AccessControl access) {
             }
             if (secrets.isEmpty()) {
                 result.setErrorCode(Errors.RESOURCE_NOT_FOUND.code())
-                        .setErrorMessage("there is no user with SCRAM of that name");
+                        .setErrorMessage("User does not exist or has no SCRAM credentials");
             }
             response.results().add(result);
         }
@@ -152,7 +152,7 @@ record ScramCalls(AccessControl access) {
                     response,
                     upsertion.name(),
                     Errors.UNACCEPTABLE_CREDENTIAL,
-                    "SCRAM-SHA-256 and SCRAM-SHA-512 are known, with 4096 to 16384 iterations");
+                    "SCRAM-SHA-256 and SCRAM-SHA-512 require 4096 to 16384 iterations");
         }
         try {
             ScramCredential credential =
@@ -184,7 +184,7 @@ record ScramCalls(AccessControl access) {
             @Nullable ScramMechanism mechanism,
             @Nullable ScramSecret secret) {
         if (mechanism == null) {
-            return addResult(response, name, Errors.UNSUPPORTED_SASL_MECHANISM, "no such mechanism");
+            return addResult(response, name, Errors.UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism");
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         access.putScram(
@@ -201,7 +201,7 @@ record ScramCalls(AccessControl access) {
                                         response,
                                         name,
                                         Errors.COORDINATOR_NOT_AVAILABLE,
-                                        "users cannot be changed now; try again");
+                                        "Users cannot be changed right now; try again");
                     }
                     done.complete(null);
                 });

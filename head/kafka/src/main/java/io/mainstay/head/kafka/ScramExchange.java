@@ -31,7 +31,7 @@ final class ScramExchange {
         try {
             this.server = new ScramSaslServer(mechanism, Map.of(), this::lookUpCredential);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has " + mechanism.hashAlgorithm(), e);
+            throw new IllegalStateException("JDK lacks the mandatory algorithm " + mechanism.hashAlgorithm(), e);
         }
     }
 

@@ -65,7 +65,7 @@ record ShareCalls(TopicStore logs, TopicResolver topics, ShareGroupDelivery shar
         }
         if (member == null || member.isEmpty() || member.length() > MAX_MEMBER_ID_LENGTH) {
             throw new InvalidRequestException(
-                    "A member id has 1 to %d characters".formatted(MAX_MEMBER_ID_LENGTH));
+                    "Member id must have 1 to %d characters".formatted(MAX_MEMBER_ID_LENGTH));
         }
         return new ShareSession.Key(group, member);
     }
@@ -90,7 +90,7 @@ record ShareCalls(TopicStore logs, TopicResolver topics, ShareGroupDelivery shar
         ShareAcknowledgeRequestData request = call.data(ShareAcknowledgeRequestData.class);
         ShareSession.Key key = key(request.groupId(), request.memberId());
         if (request.shareSessionEpoch() == ShareSession.INITIAL_EPOCH) {
-            throw new InvalidShareSessionEpochException("Only ShareFetch opens a share session");
+            throw new InvalidShareSessionEpochException("Only ShareFetch can open a share session");
         }
         if (continueSession(call, key, request.shareSessionEpoch()) == null) {
             return;

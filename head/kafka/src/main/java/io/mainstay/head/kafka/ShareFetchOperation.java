@@ -323,7 +323,7 @@ final class ShareFetchOperation {
             try {
                 watch.close();
             } catch (Exception e) {
-                throw new IllegalStateException("a watch cannot be ended", e);
+                throw new IllegalStateException("Cannot close a partition watch", e);
             }
         }
         watches.clear();

@@ -30,7 +30,7 @@ final class ThrottleTimeSetter {
                             try {
                                 setter.invoke(response, throttleMs);
                             } catch (ReflectiveOperationException e) {
-                                throw new IllegalStateException("a public setter of Kafka's", e);
+                                throw new IllegalStateException("Cannot call setThrottleTimeMs on a Kafka response", e);
                             }
                         });
     }

@@ -187,7 +187,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
     private TopicChange toDeleteChange(DeleteTopicState topic) {
         boolean byId = topic.name() == null;
         if (byId == topic.topicId().equals(Uuid.ZERO_UUID)) {
-            throw new InvalidRequestException("Give either the name or the id of a topic");
+            throw new InvalidRequestException("Specify either the name or the id of a topic");
         }
         short version = (short) (byId ? FIRST_DELETE_VERSION_WITH_IDS : 0);
         TopicView existing = topics.find(version, FIRST_DELETE_VERSION_WITH_IDS, topic.name(), topic.topicId());

@@ -80,7 +80,7 @@ final class DefinitionsImport {
                 LOG.warn("Definitions: {}", RabbitAuditLog.sanitize(note));
             }
             for (String failure : failures) {
-                LOG.warn("Definitions: refused: {}", RabbitAuditLog.sanitize(failure));
+                LOG.warn("Definitions: rejected: {}", RabbitAuditLog.sanitize(failure));
             }
         }
 
@@ -135,8 +135,8 @@ final class DefinitionsImport {
             if (!knownSections.contains(name) && !VHOST_METADATA_FIELDS.contains(name)) {
                 notes.add(
                         targetVhost == null
-                                ? name + " are not known here"
-                                : name + " do not go into a single virtual host");
+                                ? name + " skipped: unknown section"
+                                : name + " skipped: cannot be imported into a single virtual host");
             }
         }
     }
@@ -190,7 +190,7 @@ final class DefinitionsImport {
     private static String errorOf(AccessOutcome outcome) {
         return switch (outcome) {
             case AccessOutcome.Done done -> "";
-            case AccessOutcome.NotFound notFound -> "it is not there";
+            case AccessOutcome.NotFound notFound -> "not found";
             case AccessOutcome.Rejected rejected -> rejected.message();
             case AccessOutcome.Unknown unknown -> unknown.message();
         };
@@ -205,16 +205,16 @@ final class DefinitionsImport {
             QueueView.Type type = RabbitVhostJson.parseQueueType(typeName);
             if (type == null && !typeName.equals(RabbitVhostJson.UNDEFINED)) {
                 notes.add(
-                        "default queue type %s of virtual host %s is not known here: queues are classic unless they say otherwise"
+                        "default queue type %s of virtual host %s is not supported: queues are classic unless they specify a type"
                                 .formatted(typeName, name));
             }
             profile = RabbitVhostJson.withQueueType(profile, type);
         }
         if (item.bool("tracing", false)) {
-            notes.add("tracing of virtual host " + name + " is not available here");
+            notes.add("tracing of virtual host " + name + " is not supported");
         }
         if (RabbitVhostJson.isProtected(item)) {
-            notes.add("virtual host " + name + " is not protected from deletion here");
+            notes.add("virtual host " + name + " is not protected from deletion: the feature is not supported");
         }
         List<TopologyChange> changes = new ArrayList<>();
         changes.add(new TopologyChange.PutVhost(name, profile));
@@ -260,7 +260,7 @@ final class DefinitionsImport {
         String user = item.requiredString("user");
         String vhost = item.requiredString("vhost");
         return changeItem(
-                "permissions of %s in %s".formatted(user, vhost),
+                "permissions of %s in vhost %s".formatted(user, vhost),
                 new TopologyChange.PutPermission(
                         user,
                         vhost,
@@ -273,7 +273,7 @@ final class DefinitionsImport {
         String user = item.requiredString("user");
         String vhost = item.requiredString("vhost");
         return changeItem(
-                "topic permissions of %s in %s".formatted(user, vhost),
+                "topic permissions of %s in vhost %s".formatted(user, vhost),
                 new TopologyChange.PutTopicPermission(
                         user,
                         vhost,
@@ -287,7 +287,7 @@ final class DefinitionsImport {
         JsonNode value = item.node("value");
         boolean emptyTags = name.equals("cluster_tags") && value != null && value.isEmpty();
         if (!name.equals("internal_cluster_id") && !name.equals("cluster_name") && !emptyTags) {
-            notes.add("global parameter " + name + " is not kept");
+            notes.add("global parameter " + name + " skipped: global parameters are not supported");
         }
         return null;
     }
@@ -305,7 +305,7 @@ final class DefinitionsImport {
             return new Item("limits of virtual host " + vhost, () -> applyInOrder(limits));
         }
         notes.add(
-                "parameter %s of component %s is not kept: it has no counterpart here"
+                "parameter %s of component %s skipped: the component is not supported"
                         .formatted(item.string("name", ""), component));
         return null;
     }
@@ -314,7 +314,7 @@ final class DefinitionsImport {
         String vhost = vhostOf(item);
         String name = item.requiredString("name");
         return changeItem(
-                "policy %s of %s".formatted(name, vhost),
+                "policy %s in vhost %s".formatted(name, vhost),
                 RabbitPolicyCalls.parseChange(vhost, name, value, operator));
     }
 
@@ -333,7 +333,7 @@ final class DefinitionsImport {
                         item.bool("auto_delete", false),
                         item.bool("internal", false),
                         item.table("arguments"));
-        String description = "exchange %s of %s".formatted(name, vhost);
+        String description = "exchange %s in vhost %s".formatted(name, vhost);
         return new Item(
                 description,
                 () -> {
@@ -345,7 +345,7 @@ final class DefinitionsImport {
                     if (!existing.type().equals(declared.type())
                             || existing.durable() != declared.durable()
                             || !argumentsEqual(existing.arguments(), declared.arguments())) {
-                        notes.add(description + " is there with other properties and stays so");
+                        notes.add(description + " already exists with different properties and was left unchanged");
                     }
                     return success();
                 });
@@ -359,7 +359,7 @@ final class DefinitionsImport {
         boolean autoDelete = item.bool("auto_delete", false);
         Object type = arguments.get(QUEUE_TYPE);
         String typeName = type instanceof String declaredType ? declaredType : item.string("type", "");
-        String description = "queue %s of %s".formatted(name, vhost);
+        String description = "queue %s in vhost %s".formatted(name, vhost);
         return new Item(
                 description,
                 () -> {
@@ -378,7 +378,7 @@ final class DefinitionsImport {
                     if (existing.durable() != durable
                             || !typeName.isEmpty() && RabbitVhostJson.parseQueueType(typeName) != existing.type()
                             || !argumentsEqual(existing.arguments(), arguments)) {
-                        notes.add(description + " is there with other properties and stays so");
+                        notes.add(description + " already exists with different properties and was left unchanged");
                     }
                     return success();
                 });
@@ -399,7 +399,7 @@ final class DefinitionsImport {
         String destination = item.requiredString("destination");
         boolean toExchange = item.string("destination_type", "queue").equals("exchange");
         return changeItem(
-                "binding from %s to %s of %s".formatted(source, destination, vhost),
+                "binding from %s to %s in vhost %s".formatted(source, destination, vhost),
                 new TopologyChange.Bind(
                         vhost,
                         source,
@@ -424,7 +424,7 @@ final class DefinitionsImport {
                     Result result = new Result(items, List.copyOf(notes), List.copyOf(failures));
                     RabbitAuditLog.log(
                             caller,
-                            "import of %d definitions, %d refused, %d left out"
+                            "import of %d definitions, %d rejected, %d skipped"
                                     .formatted(items, failures.size(), notes.size()),
                             "done");
                     return result;

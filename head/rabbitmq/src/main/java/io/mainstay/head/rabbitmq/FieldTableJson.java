@@ -72,7 +72,7 @@ final class FieldTableJson {
             String name = field.getKey();
             if (name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
                 throw ManagementApiException.badRequest(
-                        "the name of a field has more than %d bytes".formatted(MAX_NAME_BYTES));
+                        "field name exceeds the limit of %d bytes".formatted(MAX_NAME_BYTES));
             }
             values.put(name, value(name, field.getValue(), depth));
         }
@@ -81,14 +81,14 @@ final class FieldTableJson {
 
     private static Object value(String name, JsonNode value, int depth) throws ManagementApiException {
         if (depth > MAX_DEPTH) {
-            throw ManagementApiException.badRequest("%s lies in more than %d tables".formatted(name, MAX_DEPTH));
+            throw ManagementApiException.badRequest("field %s is nested more than %d levels deep".formatted(name, MAX_DEPTH));
         }
         return switch (value.getNodeType()) {
             case STRING -> value.stringValue();
             case BOOLEAN -> value.booleanValue();
             case NUMBER -> {
                 if (value.isIntegralNumber() && !value.canConvertToLong()) {
-                    throw RabbitJsonBody.invalidField(name, value, "a number of 64 bits");
+                    throw RabbitJsonBody.invalidField(name, value, "a 64-bit integer");
                 }
                 yield value.isIntegralNumber() ? (Object) value.longValue() : value.doubleValue();
             }

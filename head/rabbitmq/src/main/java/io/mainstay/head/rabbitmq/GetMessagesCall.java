@@ -112,7 +112,7 @@ final class GetMessagesCall {
         try {
             return MessagePropertiesJson.toJson(MessageProperties.of(message.properties()));
         } catch (FieldTableException e) {
-            throw new IllegalStateException("a kept message has no readable properties", e);
+            throw new IllegalStateException("Stored message has unreadable properties", e);
         }
     }
 

@@ -38,7 +38,7 @@ final class GuestUserBootstrap {
         }
         warnAuthRequired(services);
         LOG.info(
-                "{} with the password {} becomes a user: an administrator, from this machine only, until it is removed",
+                "Creating user {} with password {}: an administrator restricted to localhost, until it is deleted",
                 AccessLimits.GUEST,
                 AccessLimits.GUEST);
         CompletableFuture<AccessOutcome> created = new CompletableFuture<>();
@@ -58,7 +58,7 @@ final class GuestUserBootstrap {
     static void warnAuthRequired(ManagementServices services) {
         if (!services.access().isAuthRequired()) {
             LOG.warn(
-                    "The first user is made in RabbitMQ's way: messaging asks for credentials from now on, the other ports stay as they are");
+                    "Creating the first user through the RabbitMQ management API: messaging now requires credentials; other ports are unaffected");
         }
     }
 

@@ -66,7 +66,7 @@ final class MessagePropertiesJson {
                 return property;
             }
         }
-        throw ManagementApiException.badRequest("a message has no property '" + name + "'");
+        throw ManagementApiException.badRequest("Unknown message property '" + name + "'");
     }
 
     private static MessageProperties withProperty(
@@ -89,7 +89,7 @@ final class MessagePropertiesJson {
     static String checkShortString(String name, String text) throws ManagementApiException {
         if (text.getBytes(StandardCharsets.UTF_8).length > MAX_SHORT_BYTES) {
             throw ManagementApiException.badRequest(
-                    "%s has more than %d bytes".formatted(name, MAX_SHORT_BYTES));
+                    "Field '%s' exceeds the limit of %d bytes".formatted(name, MAX_SHORT_BYTES));
         }
         return text;
     }

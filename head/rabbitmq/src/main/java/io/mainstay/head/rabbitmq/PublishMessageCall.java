@@ -41,7 +41,7 @@ final class PublishMessageCall {
         request.checkPermission(Operation.WRITE, exchange);
         String alarm = request.services().config().alarm().get();
         if (!alarm.isEmpty()) {
-            throw ManagementApiException.unavailable("publishers are blocked: " + alarm);
+            throw ManagementApiException.unavailable("Publishers are blocked: " + alarm);
         }
         long maxBytes = request.services().config().maxMessageBytes() * 4L / 3 + OVERHEAD_BYTES;
         request.readBody(
@@ -100,10 +100,10 @@ final class PublishMessageCall {
             case CONFIRMED -> request.respond(200, Map.of("routed", true));
             case REJECTED ->
                     throw ManagementApiException.badRequest(
-                            "rejected: a queue is full and refuses what is published");
+                            "Message rejected: a target queue is full");
             case FAILED ->
                     throw ManagementApiException.unavailable(
-                            "it is not known whether the message was kept; publish it again");
+                            "The message may or may not have been stored; publish it again");
         }
     }
 
@@ -162,7 +162,7 @@ final class PublishMessageCall {
                 try {
                     return Base64.getDecoder().decode(payload);
                 } catch (IllegalArgumentException e) {
-                    throw ManagementApiException.badRequest("the payload is not base64");
+                    throw ManagementApiException.badRequest("The payload is not valid base64");
                 }
             }
             default ->

@@ -73,7 +73,7 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
                     request,
                     403,
                     "host",
-                    "this node listens on loopback and is not called what the header Host says; allowed: "
+                    "Host header rejected: this node listens on loopback only; allowed: "
                             + hosts.describeAllowedHosts());
         } else if (segments.isEmpty()) {
             request.response()
@@ -110,7 +110,7 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
         try {
             if (request.method() != HttpMethod.GET && isCrossSite(request)) {
                 throw new ManagementApiException(
-                        403, "cross_site", "a page of another site may not change anything here");
+                        403, "cross_site", "Cross-site requests may not modify data");
             }
             Match<ManagementRoute> found = routes.find(request.method(), segments);
             if (found != null) {
@@ -152,7 +152,7 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
         }
         request.response().putHeader("Allow", methods);
         throw new ManagementApiException(
-                405, "Method Not Allowed", request.method() + " is not taken here");
+                405, "Method Not Allowed", request.method() + " is not allowed for this path");
     }
 
     /// A browser says where the page comes from; a tool sends no Origin.
@@ -163,7 +163,7 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
 
     /// An answer to a request that hit a fault of ours.
     static void sendInternalError(HttpServerRequest request, @Nullable Throwable cause) {
-        LOG.error("{} {} could not be answered", request.method(), request.path(), cause);
-        RabbitJsonResponses.sendError(request, 500, "internal_error", "see the node's log");
+        LOG.error("Request {} {} failed", request.method(), request.path(), cause);
+        RabbitJsonResponses.sendError(request, 500, "internal_error", "See the node's log");
     }
 }

@@ -68,7 +68,7 @@ final class RabbitDefinitionCalls {
         result.log();
         if (!result.failures().isEmpty()) {
             throw ManagementApiException.badRequest(
-                    "%d of %d definitions were refused, the others are in: %s"
+                    "%d of %d definitions were rejected and the others were imported: %s"
                             .formatted(
                                     result.failures().size(),
                                     result.items(),

@@ -32,11 +32,11 @@ final class RabbitFeatureFlagCalls {
     private record DeprecatedFeature(String name, String description) {}
 
     private static final DeprecatedFeature GLOBAL_QOS =
-            new DeprecatedFeature("global_qos", "basic.qos with global=true; works here and stays");
+            new DeprecatedFeature("global_qos", "basic.qos with global=true; remains supported in Mainstay");
     private static final DeprecatedFeature TRANSIENT =
             new DeprecatedFeature(
                     "transient_nonexcl_queues",
-                    "Queues that are neither durable nor exclusive; they work here and stay");
+                    "Queues that are neither durable nor exclusive; remain supported in Mainstay");
 
     private RabbitFeatureFlagCalls() {}
 
@@ -73,7 +73,7 @@ final class RabbitFeatureFlagCalls {
     private static void enable(RabbitRequest request) throws ManagementApiException {
         String name = request.pathParam("feature");
         if (!name.equals("all") && FLAGS.stream().noneMatch(flag -> flag.name().equals(name))) {
-            throw ManagementApiException.badRequest("unknown feature flag " + name);
+            throw ManagementApiException.badRequest("Unknown feature flag " + name);
         }
         request.respondEmpty(204);
     }

@@ -26,19 +26,19 @@ final class RabbitGlobalMetrics {
                     new PublishMetric(
                             "received_confirm",
                             Counter.RECEIVED_CONFIRM,
-                            "Messages received from publishers who wait for confirms"),
+                            "Messages received from publishers in confirm mode"),
                     new PublishMetric(
                             "routed",
                             Counter.ROUTED,
-                            "Messages routed to queues or streams, once for each"),
+                            "Messages routed to queues or streams, counted once per destination"),
                     new PublishMetric(
                             "unroutable_dropped",
                             Counter.DROPPED,
-                            "Messages that reached no queue and were dropped"),
+                            "Unroutable messages that were dropped"),
                     new PublishMetric(
                             "unroutable_returned",
                             Counter.RETURNED,
-                            "Messages that reached no queue and were returned"),
+                            "Unroutable messages that were returned to publishers"),
                     new PublishMetric("confirmed", Counter.CONFIRMED, "Messages confirmed to publishers"));
 
     private static final List<DeliveryMetric> DELIVERY_METRICS =
@@ -50,27 +50,27 @@ final class RabbitGlobalMetrics {
                     new DeliveryMetric(
                             "delivered_consume_manual_ack",
                             MessageCounts::deliveredWithManualAck,
-                            "Messages delivered to consumers who acknowledge"),
+                            "Messages delivered to consumers in manual acknowledgement mode"),
                     new DeliveryMetric(
                             "delivered_consume_auto_ack",
                             MessageCounts::deliveredNoAck,
-                            "Messages delivered to consumers who need not acknowledge"),
+                            "Messages delivered to consumers in automatic acknowledgement mode"),
                     new DeliveryMetric(
                             "delivered_get_manual_ack",
                             MessageCounts::got,
-                            "Messages taken by basic.get and to be acknowledged"),
+                            "Messages fetched with basic.get in manual acknowledgement mode"),
                     new DeliveryMetric(
                             "delivered_get_auto_ack",
                             MessageCounts::gotNoAck,
-                            "Messages taken by basic.get and settled with that"),
+                            "Messages fetched with basic.get in automatic acknowledgement mode"),
                     new DeliveryMetric(
                             "get_empty",
                             MessageCounts::getEmpty,
-                            "basic.get that found no message"),
+                            "Number of basic.get calls that returned no message"),
                     new DeliveryMetric(
                             "redelivered",
                             MessageCounts::redelivered,
-                            "Messages delivered that may have been delivered before"),
+                            "Messages delivered with the redelivered flag"),
                     new DeliveryMetric(
                             "acknowledged",
                             MessageCounts::ackedByClients,
@@ -113,13 +113,13 @@ final class RabbitGlobalMetrics {
         }
         out.family("gauge", "rabbitmq_global_publishers", "Channels that have published")
                 .value(PROTOCOL, publishers);
-        out.family("gauge", "rabbitmq_global_consumers", "Consumers that are there")
+        out.family("gauge", "rabbitmq_global_consumers", "Consumers currently connected")
                 .value(PROTOCOL, consumers);
         writeSizeHistogram(out, traffic);
         for (ChurnMetric metric : CHURN) {
             out.counter(
                     "rabbitmq_" + metric.name + "_total",
-                    "How many " + metric.name.replace('_', ' ') + " there were",
+                    "Total number of " + metric.name.replace('_', ' '),
                     traffic.get(metric.count));
         }
     }

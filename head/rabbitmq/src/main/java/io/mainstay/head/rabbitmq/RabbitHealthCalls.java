@@ -142,7 +142,7 @@ final class RabbitHealthCalls {
         try {
             port = Integer.parseInt(request.pathParam("port"));
         } catch (NumberFormatException e) {
-            throw ManagementApiException.badRequest("a port is a number, not '" + request.pathParam("port") + "'");
+            throw ManagementApiException.badRequest("Port must be a number, but is '" + request.pathParam("port") + "'");
         }
         List<Integer> ports = nodeInfo(request).listeners().stream().map(Listener::port).toList();
         respondWithListenerCheck(request, "port", "ports", port, ports);
@@ -237,7 +237,7 @@ final class RabbitHealthCalls {
             request.respond(200, ok());
         } else {
             request.respond(
-                    503, failed("A raft group has no leader, or the journal takes no writes"));
+                    503, failed("A raft group has no leader, or the journal is not accepting writes"));
         }
     }
 
@@ -270,7 +270,7 @@ final class RabbitHealthCalls {
                 200,
                 info.ready() && !info.memoryAlarm() && !info.diskAlarm()
                         ? ok()
-                        : failed("the node is not ready, or an alarm is in effect"));
+                        : failed("The node is not ready, or an alarm is in effect"));
     }
 
     private static void runAlivenessTest(RabbitRequest request) throws ManagementApiException {
@@ -284,7 +284,7 @@ final class RabbitHealthCalls {
                     QueueView queue = request.vhost().queue(PROBE_QUEUE);
                     ExchangeView exchange = request.vhost().exchange("");
                     if (queue == null || exchange == null) {
-                        throw ManagementApiException.unavailable("the queue is gone again");
+                        throw ManagementApiException.unavailable("The aliveness test queue was deleted during the test");
                     }
                     publishProbe(request, queue);
                 });
@@ -315,7 +315,7 @@ final class RabbitHealthCalls {
             throws ManagementApiException {
         if (outcome != PublishOutcome.CONFIRMED) {
             session.close();
-            throw ManagementApiException.unavailable("the message was not kept: " + outcome);
+            throw ManagementApiException.unavailable("The aliveness test message was not confirmed: " + outcome);
         }
         session.get(
                 queue,
@@ -324,7 +324,7 @@ final class RabbitHealthCalls {
                         result -> {
                             session.close();
                             if (!(result instanceof GetOutcome.Fetched)) {
-                                throw ManagementApiException.unavailable("no message came back");
+                                throw ManagementApiException.unavailable("The aliveness test message could not be fetched");
                             }
                             request.respond(200, ok());
                         }));

@@ -36,7 +36,7 @@ final class RabbitJsonBody {
         if (value instanceof ObjectNode object) {
             return new RabbitJsonBody(object);
         }
-        throw ManagementApiException.badRequest("not_json: the body is no JSON object");
+        throw ManagementApiException.badRequest("not_json: the request body is not a JSON object");
     }
 
     /// Names of fields that are lists or objects with something in them.
@@ -59,7 +59,7 @@ final class RabbitJsonBody {
             return null;
         }
         if (!value.isString()) {
-            throw invalidField(name, value, "a text");
+            throw invalidField(name, value, "a string");
         }
         return value.stringValue();
     }

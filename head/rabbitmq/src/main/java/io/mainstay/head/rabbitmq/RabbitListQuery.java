@@ -73,7 +73,7 @@ final class RabbitListQuery {
             // Refused below, like a number out of range.
         }
         throw ManagementApiException.badRequest(
-                "Pagination parameters are invalid: page is 1 or more, page_size 1 to "
+                "Pagination parameters are invalid: page must be at least 1, and page_size from 1 to "
                         + MAX_PAGE_SIZE);
     }
 
@@ -98,10 +98,10 @@ final class RabbitListQuery {
                 }
             }
         } catch (ReadLimitedCharSequence.BudgetExceededException e) {
-            throw ManagementApiException.badRequest("the regular expression takes too long to match");
+            throw ManagementApiException.badRequest("The regular expression takes too long to match");
         } catch (StackOverflowError overflow) {
             // java.util.regex recurses for each repetition of a group.
-            throw ManagementApiException.badRequest("the regular expression is nested too deeply to match");
+            throw ManagementApiException.badRequest("The regular expression is nested too deeply to match");
         }
         return matches;
     }
@@ -109,14 +109,14 @@ final class RabbitListQuery {
     private static Predicate<String> compileFilter(String name) throws ManagementApiException {
         if (name.length() > MAX_REGEX_LENGTH) {
             throw ManagementApiException.badRequest(
-                    "a regular expression has at most " + MAX_REGEX_LENGTH + " characters");
+                    "The regular expression exceeds the limit of " + MAX_REGEX_LENGTH + " characters");
         }
         Pattern pattern;
         try {
             pattern = Pattern.compile(name, Pattern.CASE_INSENSITIVE);
         } catch (PatternSyntaxException e) {
             throw ManagementApiException.badRequest(
-                    "the regular expression is not one: " + e.getDescription());
+                    "Invalid regular expression: " + e.getDescription());
         }
         ReadLimitedCharSequence.Budget budget = new ReadLimitedCharSequence.Budget();
         return text -> pattern.matcher(new ReadLimitedCharSequence(text, budget)).find();

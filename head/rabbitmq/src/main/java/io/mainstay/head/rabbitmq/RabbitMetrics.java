@@ -111,7 +111,7 @@ public final class RabbitMetrics {
         out.gauge("rabbitmq_consumers", "Consumers currently connected", now.consumers());
         out.counter(
                 "mainstay_queue_messages_duplicates_total",
-                "Messages that a queue had and did not take again",
+                "Duplicate messages dropped by queue deduplication",
                 now.counts().duplicates());
         writeResources(out);
         writeProcess(out, connectionTotals);
@@ -166,11 +166,11 @@ public final class RabbitMetrics {
         out.gauge("rabbitmq_channels", "Channels currently open", now.channels());
         out.gauge(
                 "rabbitmq_connection_incoming_bytes",
-                "Bytes received on the connections that are open",
+                "Bytes received on open connections",
                 now.bytesIn());
         out.gauge(
                 "rabbitmq_connection_outgoing_bytes",
-                "Bytes sent on the connections that are open",
+                "Bytes sent on open connections",
                 now.bytesOut());
         out.gauge("rabbitmq_channel_consumers", "Consumers on channels", now.consumers());
         out.gauge(
@@ -247,20 +247,20 @@ public final class RabbitMetrics {
         out.gauge("rabbitmq_process_max_fds", "Open file descriptors limit", process.maxFiles());
         out.gauge(
                 "rabbitmq_process_open_tcp_sockets",
-                "Open TCP sockets of AMQP's clients",
+                "Open TCP sockets of AMQP clients",
                 connectionTotals.connections());
         out.gauge("rabbitmq_process_max_tcp_sockets", "Open TCP sockets limit", info.maxClients());
         out.gauge("rabbitmq_erlang_processes_used", "Threads of the process", process.threads());
         out.gauge(
                 "rabbitmq_erlang_processes_limit",
-                "Threads that the process may have",
+                "Thread limit of the process",
                 process.maxThreads());
         out.gauge(
                 "rabbitmq_erlang_scheduler_run_queue",
-                "Threads that wait for a processor",
+                "Threads waiting for a CPU",
                 process.loadAverage());
         out.counter(
-                "rabbitmq_erlang_gc_runs_total", "Collections of garbage", process.gcCount());
+                "rabbitmq_erlang_gc_runs_total", "Garbage collection runs", process.gcCount());
         out.counter(
                 "rabbitmq_erlang_gc_reclaimed_bytes_total",
                 "Bytes freed by the garbage collector",
@@ -275,7 +275,7 @@ public final class RabbitMetrics {
                 process.syncs());
         out.counter(
                 "rabbitmq_io_sync_time_seconds_total",
-                "Time that they took",
+                "Time spent in I/O sync operations of the journal",
                 process.syncNanos() / 1e9);
     }
 }

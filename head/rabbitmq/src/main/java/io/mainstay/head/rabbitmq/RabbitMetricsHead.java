@@ -60,7 +60,7 @@ public final class RabbitMetricsHead implements Head {
                                                 HttpResponses.reject(
                                                         request,
                                                         403,
-                                                        "ADMIN, OPERATOR and VIEWER may read.");
+                                                        "Reading metrics requires the role ADMIN, OPERATOR or VIEWER.");
                                     }
                                 });
                     }
@@ -72,7 +72,7 @@ public final class RabbitMetricsHead implements Head {
     private static void respond(HttpServerRequest request, RabbitMetrics metrics) {
         boolean read = request.method() == HttpMethod.GET || request.method() == HttpMethod.HEAD;
         if (!read) {
-            HttpResponses.reject(request, 405, "GET only.");
+            HttpResponses.reject(request, 405, "Only GET is allowed.");
             return;
         }
         String text = metrics.render(String.valueOf(request.path()), request.params());
@@ -80,7 +80,7 @@ public final class RabbitMetricsHead implements Head {
             HttpResponses.reject(
                     request,
                     404,
-                    "There are /metrics, /metrics/per-object and /metrics/detailed only.");
+                    "Unknown path. Use /metrics, /metrics/per-object or /metrics/detailed.");
         } else {
             request.response().putHeader("Content-Type", RabbitMetrics.CONTENT_TYPE).end(text);
         }

@@ -16,7 +16,7 @@ import java.util.List;
 public final class RabbitMetricsHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT =
-            new HeadPort("rabbitmq-metrics", 15692, "metrics where RabbitMQ's scrapers look");
+            new HeadPort("rabbitmq-metrics", 15692, "RabbitMQ-compatible Prometheus metrics");
 
     @Override
     public List<HeadPort> ports() {

@@ -299,7 +299,7 @@ final class RabbitNodeCalls {
     }
 
     private static void setClusterName(RabbitRequest request) throws ManagementApiException {
-        throw ManagementApiException.badRequest("the cluster's name is that of the node's configuration");
+        throw ManagementApiException.badRequest("The cluster name cannot be changed through this API: set it in the node configuration");
     }
 
     private static void version(RabbitRequest request) {

@@ -64,11 +64,11 @@ final class RabbitParameterCalls {
         String component = request.pathParam("component");
         throw ManagementApiException.badRequest(
                 switch (component) {
-                    case OPERATOR_POLICY -> "operator policies are put at /api/operator-policies";
+                    case OPERATOR_POLICY -> "Set operator policies with PUT /api/operator-policies";
                     case VHOST_LIMITS ->
-                            "limits of a virtual host are put at /api/vhost-limits, one by one";
+                            "Set virtual host limits individually with PUT /api/vhost-limits";
                     default ->
-                            "Validation failed: component %s not found; shovels, federation and other plug-ins are not available here"
+                            "Validation failed: component %s not found; shovels, federation and other plugins are not supported"
                                     .formatted(component);
                 });
     }
@@ -99,6 +99,6 @@ final class RabbitParameterCalls {
 
     private static void putGlobal(RabbitRequest request) throws ManagementApiException {
         throw ManagementApiException.badRequest(
-                "global parameters are not kept here; the cluster's name is that of the node's configuration");
+                "Global parameters are not supported; the cluster name is set in the node configuration");
     }
 }

@@ -124,7 +124,7 @@ final class RabbitPermissionCalls {
         String pattern = body.requiredString(name);
         if (pattern.length() > MAX_PATTERN_LENGTH) {
             throw ManagementApiException.badRequest(
-                    "%s has more than %d characters".formatted(name, MAX_PATTERN_LENGTH));
+                    "Pattern '%s' exceeds the limit of %d characters".formatted(name, MAX_PATTERN_LENGTH));
         }
         return pattern;
     }

@@ -123,7 +123,7 @@ final class RabbitQueueCalls {
     static QueueSession openSession(RabbitRequest request) {
         return request.services()
                 .messaging()
-                .openSession(request.loop(), "management of " + request.caller().name());
+                .openSession(request.loop(), "management API request by " + request.caller().name());
     }
 
     /// A queue of one connection is nobody else's business.
@@ -157,7 +157,7 @@ final class RabbitQueueCalls {
                     String action = body.requiredString("action");
                     if (!action.equals("sync") && !action.equals("cancel_sync")) {
                         throw ManagementApiException.badRequest(
-                                "unknown action '%s', allowed: sync, cancel_sync (which do nothing: no queue is mirrored)"
+                                "Unknown action '%s', allowed: sync, cancel_sync (both are no-ops, because queues are not mirrored)"
                                         .formatted(action));
                     }
                     request.respondEmpty(204);

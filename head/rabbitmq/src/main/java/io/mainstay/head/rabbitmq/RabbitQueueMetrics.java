@@ -79,7 +79,7 @@ final class RabbitQueueMetrics {
                             stats -> stats.bytes() - stats.details().readyBytes()),
                     new Metric(
                             "queue_head_message_timestamp",
-                            "When the next message came to the queue, in seconds; 0: it is empty",
+                            "Enqueue time of the head message in seconds, or 0 if the queue is empty",
                             false,
                             Set.of("queue_metrics"),
                             stats -> Math.max(0, stats.details().headMs() / 1000)),
@@ -91,7 +91,7 @@ final class RabbitQueueMetrics {
                             QueueStats::published),
                     new Metric(
                             "queue_messages_delivered",
-                            "Total number of messages delivered, in whatever mode",
+                            "Total number of messages delivered, in any mode",
                             true,
                             DELIVERIES,
                             QueueStats::delivered),
@@ -162,7 +162,7 @@ final class RabbitQueueMetrics {
         }
         out.gauge(
                 "mainstay_metrics_queues_left_out",
-                "Queues that are not in this answer because it has too many",
+                "Queues omitted from this response because of the per-response limit",
                 omitted);
     }
 }

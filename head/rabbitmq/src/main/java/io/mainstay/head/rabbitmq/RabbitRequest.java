@@ -32,7 +32,7 @@ record RabbitRequest(
     String pathParam(String paramName) {
         String name = pathParams.get(paramName);
         if (name == null) {
-            throw new IllegalStateException("the route has no " + paramName);
+            throw new IllegalStateException("Route has no path parameter " + paramName);
         }
         return name;
     }
@@ -70,7 +70,7 @@ record RabbitRequest(
         try {
             return http.getParam(name);
         } catch (IllegalArgumentException e) {
-            throw ManagementApiException.badRequest("the query cannot be decoded");
+            throw ManagementApiException.badRequest("The query string is not validly percent-encoded");
         }
     }
 

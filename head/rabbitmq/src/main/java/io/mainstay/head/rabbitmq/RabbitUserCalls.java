@@ -227,7 +227,7 @@ final class RabbitUserCalls {
             return CompletableFuture.completedFuture(
                     new AccessOutcome.Rejected(
                             AccessOutcome.Reason.LAST_ADMIN,
-                            name + " is the last user, and other machines can reach this node"));
+                            name + " is the last user and cannot be deleted while this node is reachable from other machines"));
         }
         CompletableFuture<AccessOutcome> removed = new CompletableFuture<>();
         access.removeUser(name, removed::complete);

@@ -36,12 +36,12 @@ final class RabbitUserJson {
         } else if (value.isArray()) {
             for (JsonNode tag : value) {
                 if (!tag.isString()) {
-                    throw RabbitJsonBody.invalidField("tags", tag, "texts");
+                    throw RabbitJsonBody.invalidField("tags", tag, "strings");
                 }
                 addTag(tags, tag.stringValue());
             }
         } else {
-            throw RabbitJsonBody.invalidField("tags", value, "a list of texts, or text with commas between");
+            throw RabbitJsonBody.invalidField("tags", value, "a list of strings, or a comma-separated string");
         }
         return tags;
     }
@@ -73,8 +73,8 @@ final class RabbitUserJson {
         if (algorithm == null) {
             throw ManagementApiException.badRequest(
                     algorithmName == null
-                            ? "the password hash is of no known algorithm"
-                            : "hashing_algorithm is '%s', which is not known here".formatted(algorithmName));
+                            ? "cannot detect the algorithm of the password hash"
+                            : "hashing_algorithm '%s' is not supported".formatted(algorithmName));
         }
         return new UserSecret.Hashed(algorithm.externalName(), hash);
     }

@@ -101,7 +101,7 @@ final class RabbitVhostCalls {
 
     private static void rejectTracing(RabbitJsonBody body) throws ManagementApiException {
         if (body.bool("tracing", false)) {
-            throw ManagementApiException.badRequest("tracing is not available here, allowed: false");
+            throw ManagementApiException.badRequest("Tracing is not supported: set 'tracing' to false");
         }
     }
 

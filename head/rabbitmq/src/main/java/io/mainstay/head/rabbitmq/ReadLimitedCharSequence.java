@@ -16,7 +16,7 @@ record ReadLimitedCharSequence(CharSequence text, Budget budget) implements Char
         private static final long serialVersionUID = 1L;
 
         BudgetExceededException() {
-            super("too many characters were looked at", null, false, false);
+            super("Character read limit exceeded", null, false, false);
         }
     }
 

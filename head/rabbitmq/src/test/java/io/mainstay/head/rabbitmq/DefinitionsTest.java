@@ -99,7 +99,7 @@ class DefinitionsTest {
         Response loaded = node.post("/api/definitions", file);
         assertThat(loaded.status()).as(loaded.http().body()).isEqualTo(200);
         assertThat(loaded.json().path("left_out").toString())
-                .isEqualTo("[\"virtual host safe is not protected from deletion here\"]");
+                .isEqualTo("[\"virtual host safe is not protected from deletion: the feature is not supported\"]");
         // Passwords of all three hashes.
         for (String user : new String[] {"u256", "u512", "umd5"}) {
             assertThat(node.call(user + ":pw", "GET", "/api/whoami", null).status())
@@ -191,7 +191,7 @@ class DefinitionsTest {
                          "parameters":[{"component":"shovel","name":"s","vhost":"/","value":{}}]}""");
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.reason())
-                .contains("2 of 3", "queue nv of zz", "exchange odd of /", "x-random");
+                .contains("2 of 3", "queue nv in vhost zz", "exchange odd in vhost /", "x-random");
         assertThat(node.get("/api/queues/%2F/good").status()).isEqualTo(200);
     }
 

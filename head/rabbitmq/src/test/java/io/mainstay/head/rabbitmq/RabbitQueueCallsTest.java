@@ -165,7 +165,7 @@ class RabbitQueueCallsTest {
                                         path,
                                         "{\"properties\":{\"delivery\":2},\"routing_key\":\"q1\",\"payload\":\"x\",\"payload_encoding\":\"string\"}")
                                 .reason())
-                .contains("no property 'delivery'");
+                .contains("Unknown message property 'delivery'");
         assertThat(
                         node.post(
                                         path,
@@ -200,7 +200,7 @@ class RabbitQueueCallsTest {
         node.alarm = "low on memory";
         Response blocked = node.post(path, numbered.formatted("6"));
         assertThat(blocked.status()).isEqualTo(503);
-        assertThat(blocked.reason()).isEqualTo("publishers are blocked: low on memory");
+        assertThat(blocked.reason()).isEqualTo("Publishers are blocked: low on memory");
         Response got =
                 node.post(
                         "/api/queues/%2F/q1/get",

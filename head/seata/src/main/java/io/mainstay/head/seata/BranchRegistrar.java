@@ -38,7 +38,7 @@ final class BranchRegistrar {
         } else if (request.type() == SeataBranchType.SAGA_ANNOTATION && !transactions.isFinalized()) {
             done.accept(
                     SeataResponses.branchRejected(
-                            "@CompensationBusinessAction needs format level 5: upgrade all nodes, then run 'mainstay cluster finalize'",
+                            "@CompensationBusinessAction requires format level 5: upgrade all nodes, then run 'mainstay cluster finalize'",
                             SeataResponses.BRANCH_REGISTER_FAILED));
         } else {
             add(request, client, List.of(), done);
@@ -97,7 +97,7 @@ final class BranchRegistrar {
                                 .filter(owner -> owner.status() == TransactionStatus.ABORTING)
                                 .isPresent();
         return SeataResponses.branchRejected(
-                "the row %s is held by %s".formatted(conflict.row(), conflict.gid()),
+                "Row %s is locked by transaction %s".formatted(conflict.row(), conflict.gid()),
                 failFast ? SeataClient.failFastCode(client.version()) : SeataResponses.LOCK_CONFLICT);
     }
 
@@ -187,7 +187,7 @@ final class BranchRegistrar {
                                     .filter(branch -> client.mayReport(branch.forward().target()))
                                     .isEmpty()) {
                         String message =
-                                "the transaction %s has no branch %s of the application %s"
+                                "Transaction %s has no branch %s that belongs to application %s"
                                         .formatted(transaction.gid(), id, client.application());
                         done.accept(new TransactionOutcome.Conflict(transaction, message));
                     } else {

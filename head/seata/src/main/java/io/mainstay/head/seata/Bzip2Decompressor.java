@@ -33,7 +33,7 @@ final class Bzip2Decompressor {
         channel.config().setAllocator(allocator);
         channel.writeInbound(Unpooled.copiedBuffer(MAGIC, body));
         if (!decoder.isClosed()) {
-            throw new IOException("it ends early");
+            throw new IOException("the data is truncated");
         }
         ByteArrayOutputStream plain = new ByteArrayOutputStream();
         for (ByteBuf block = channel.readInbound(); block != null; block = channel.readInbound()) {
@@ -54,7 +54,7 @@ final class Bzip2Decompressor {
         @Override
         protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
             if (blocks.size() == MAX_BLOCKS) {
-                throw new IllegalArgumentException("it has more than " + MAX_BLOCKS + " blocks");
+                throw new IllegalArgumentException("the data has more than " + MAX_BLOCKS + " blocks");
             }
             int remaining = maxBytes - blocks.stream().mapToInt(ByteBuf::writerIndex).sum();
             blocks.add(Unpooled.buffer(Math.min(initialCapacity, remaining), remaining));

@@ -36,7 +36,7 @@ final class LockKeyParser {
                         || chars > MAX_TOTAL_CHARS
                         || row.length() > MAX_NAME_CHARS) {
                     throw new IllegalArgumentException(
-                            "too many rows for one local transaction: at most %d, with names of %d characters each and %d in all"
+                            "Too many rows in one local transaction: the limits are %d rows, %d characters per row name and %d characters in total"
                                     .formatted(MAX_ROWS, MAX_NAME_CHARS, MAX_TOTAL_CHARS));
                 }
                 rows.add(row);

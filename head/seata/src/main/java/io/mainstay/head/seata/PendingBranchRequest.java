@@ -55,7 +55,7 @@ final class PendingBranchRequest {
         boolean isFirst = !hasTimedOut;
         if (attempt == callAttempt) {
             hasTimedOut = true;
-            complete(SeataBranchResponse.none("no answer in time"));
+            complete(SeataBranchResponse.none("timed out waiting for the response"));
         }
         return isFirst && hasTimedOut;
     }

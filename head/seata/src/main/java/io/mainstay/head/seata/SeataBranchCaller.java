@@ -67,8 +67,8 @@ record SeataBranchCaller(
             done.accept(
                     CallResult.unknown(
                             target.isRemoteAction()
-                                    ? "no application is connected that has " + target.resource()
-                                    : "no instance of the application %s is connected that has %s"
+                                    ? "no connected application has registered resource " + target.resource()
+                                    : "no connected instance of application %s has registered resource %s"
                                             .formatted(target.application(), target.resource())));
             return;
         }

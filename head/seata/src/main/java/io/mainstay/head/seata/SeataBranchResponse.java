@@ -52,7 +52,7 @@ record SeataBranchResponse(int status, String problem) {
                     ? new SeataBranchResponse(status, message)
                     : none("the application failed: " + message);
         } catch (BufferUnderflowException | IllegalArgumentException unreadable) {
-            return none("the application's response cannot be read");
+            return none("the application's response is malformed");
         }
     }
 
@@ -67,7 +67,7 @@ record SeataBranchResponse(int status, String problem) {
         }
         if (isUnknownXaBranch()) {
             // Retried without backoff: the instance that holds the branch may reconnect any time.
-            return new CallResult(Kind.ONGOING, "its database does not know the branch");
+            return new CallResult(Kind.ONGOING, "the database does not know the XA branch");
         }
         if (type == SeataBranchType.AT && status == ROLLBACK_FAILED_FINALLY) {
             return CallResult.unknown(DIRTY_WRITE);

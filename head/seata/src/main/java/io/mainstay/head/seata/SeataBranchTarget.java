@@ -57,7 +57,7 @@ record SeataBranchTarget(SeataBranchType type, String application, String resour
                 || second < 0
                 || second == text.length() - 1
                 || text.indexOf('/', second + 1) >= 0) {
-            throw new IllegalArgumentException(text + " is no branch of Seata");
+            throw new IllegalArgumentException(text + " is not a valid Seata branch address");
         }
         return new SeataBranchTarget(
                 SeataBranchType.valueOf(text.substring(PREFIX.length(), first)),

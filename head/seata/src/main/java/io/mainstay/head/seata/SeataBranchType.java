@@ -26,7 +26,7 @@ enum SeataBranchType implements NumberedEnum {
     static SeataBranchType of(int number) {
         SeataBranchType type = NumberedEnum.find(SeataBranchType.class, number);
         if (type == null) {
-            throw new IllegalArgumentException("no kind of branch is a " + number);
+            throw new IllegalArgumentException("unknown branch type " + number);
         }
         return type;
     }

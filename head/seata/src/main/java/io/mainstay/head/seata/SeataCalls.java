@@ -79,7 +79,7 @@ final class SeataCalls {
             case SeataRequest.BranchReport report -> branches.report(report, client, done);
             case SeataRequest.LockQuery query -> branches.queryLocks(query, done);
             case SeataRequest.Merged(List<SeataRequest> all) -> handleMerged(all, client, done);
-            case SeataRequest.Register _ -> throw new IllegalArgumentException("who are you now?");
+            case SeataRequest.Register _ -> throw new IllegalArgumentException("a registration is not allowed inside a merged message");
         }
     }
 
@@ -203,7 +203,7 @@ final class SeataCalls {
     static String problem(TransactionOutcome outcome) {
         return switch (outcome) {
             case TransactionOutcome.Done _ -> "";
-            case TransactionOutcome.NotFound _ -> "there is no such transaction";
+            case TransactionOutcome.NotFound _ -> "Transaction not found";
             case TransactionOutcome.Conflict(var _, String message) -> message;
             case TransactionOutcome.Rejected(var _, String message) -> message;
             case TransactionOutcome.Unknown(String message) -> message;
@@ -290,7 +290,7 @@ final class SeataCalls {
     private void rollBack(String xid, SeataClient client, Consumer<byte[]> done) {
         withRetries(
                 client,
-                callback -> transactions.abort(xid, "its application rolled it back", callback),
+                callback -> transactions.abort(xid, "rolled back by the application", callback),
                 outcome -> {
                     if (outcome instanceof TransactionOutcome.Done) {
                         awaitEnd(SeataMessageType.ROLLBACK, xid, done);

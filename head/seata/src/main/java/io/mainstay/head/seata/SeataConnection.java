@@ -110,7 +110,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
             return null;
         }
         if (SeataFrame.isTorn(in)) {
-            failPending(SeataFrame.skipTorn(in), "the application failed at its answer; see its log");
+            failPending(SeataFrame.skipTorn(in), "the application failed to encode its response; see its log");
             return null;
         }
         Object decoded = super.decode(channel, in);
@@ -139,7 +139,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
             }
             case SeataFrame.RESPONSE -> onResponse(frame);
             case SeataFrame.REQUEST, SeataFrame.ONE_WAY -> onRequest(channel, frame);
-            default -> throw new IllegalArgumentException("no message is of type " + frame.type());
+            default -> throw new IllegalArgumentException("unknown frame type " + frame.type());
         }
     }
 
@@ -158,9 +158,9 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
                     this::runOnLoop,
                     rejection -> onLoginResult(frame, register, rejection));
         } else if (registeredClient == null) {
-            throw new IllegalArgumentException("it has not said who it is");
+            throw new IllegalArgumentException("the client sent a request before it registered");
         } else if (!login.allows(request)) {
-            throw new IllegalArgumentException("an RM without a token sent a request of a TM");
+            throw new IllegalArgumentException("an RM without a token sent a request that only a TM may send");
         } else {
             calls.handle(request, registeredClient, response -> runOnLoop(() -> write(frame.toResponse(response))));
         }
@@ -215,7 +215,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
                 exceptionCaught(
                         current,
                         new IllegalArgumentException(
-                                "it registered more than " + MAX_RESOURCES + " resources"));
+                                "the client registered more than " + MAX_RESOURCES + " resources"));
                 return;
             }
         }
@@ -293,7 +293,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
         if (request != null && request.onTimeout(attempt)) {
             current.executor()
                     .schedule(
-                            () -> failPending(id, "no answer in time"),
+                            () -> failPending(id, "timed out waiting for the response"),
                             LOST_AFTER_SECONDS,
                             TimeUnit.SECONDS);
         }
@@ -348,7 +348,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
         ownResources.forEach(resource -> resources.remove(resource, this));
         Map<Integer, PendingBranchRequest> pending = new HashMap<>(pendingRequests);
         pendingRequests.clear();
-        pending.values().forEach(each -> each.complete(SeataBranchResponse.none("the connection broke")));
+        pending.values().forEach(each -> each.complete(SeataBranchResponse.none("the connection was lost")));
         super.channelInactive(channel);
     }
 
@@ -357,7 +357,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
         Throwable root = cause.getCause() == null ? cause : cause.getCause();
         LOG.info(
                 "Closed the connection of {} from {}: {}",
-                application().isEmpty() ? "somebody" : printable(application()),
+                application().isEmpty() ? "an unregistered client" : printable(application()),
                 channel.channel().remoteAddress(),
                 printable(String.valueOf(root.getMessage())));
         channel.close();

@@ -49,7 +49,7 @@ final class SeataDecompressor {
         try (InputStream in = open(compressor, body, maxBytes)) {
             byte[] plain = in.readNBytes(maxBytes + 1);
             if (plain.length > maxBytes) {
-                throw new IOException("it has more than " + maxBytes + " bytes");
+                throw new IOException("the data exceeds " + maxBytes + " bytes");
             }
             return plain;
         } catch (IOException | RuntimeException failure) {

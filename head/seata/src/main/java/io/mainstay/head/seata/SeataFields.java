@@ -25,7 +25,7 @@ final class SeataFields {
         }
         if (length > in.remaining()) {
             throw new IllegalArgumentException(
-                    "a text of %d bytes with %d left".formatted(length, in.remaining()));
+                    "string length %d exceeds the %d remaining bytes".formatted(length, in.remaining()));
         }
         byte[] bytes = new byte[length];
         in.get(bytes);

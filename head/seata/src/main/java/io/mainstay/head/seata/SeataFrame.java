@@ -64,7 +64,7 @@ record SeataFrame(byte type, byte serializer, byte compressor, int id, byte[] bo
     static SeataFrame read(ByteBuf in) {
         int start = in.readerIndex();
         if (in.readUnsignedShort() != MAGIC) {
-            throw new IllegalArgumentException("not a frame of Seata's protocol");
+            throw new IllegalArgumentException("not a Seata frame: wrong magic number");
         }
         byte version = in.readByte();
         if (version != VERSION && version != VERSION_2) {
@@ -79,7 +79,7 @@ record SeataFrame(byte type, byte serializer, byte compressor, int id, byte[] bo
         int id = in.readInt();
         if (headerLength < HEADER_BYTES || headerLength > length || length != in.writerIndex() - start) {
             throw new IllegalArgumentException(
-                    "a frame of %d bytes with a head of %d".formatted(length, headerLength));
+                    "invalid frame: total length %d, header length %d".formatted(length, headerLength));
         }
         // Between head and body there may be pairs of texts, which mean nothing here.
         in.readerIndex(start + headerLength);

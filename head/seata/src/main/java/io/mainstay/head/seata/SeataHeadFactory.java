@@ -34,7 +34,7 @@ public final class SeataHeadFactory implements HeadFactory {
     static final String VERSION = "2.0.0";
 
     private static final HeadPort PORT =
-            new HeadPort("seata", 8091, "Seata's protocol: transactions across services");
+            new HeadPort("seata", 8091, "Seata protocol for distributed transactions");
 
     /// Clients beat every five seconds.
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);

@@ -50,13 +50,13 @@ final class SeataLogin {
         } else if (register.isRm()) {
             done.accept(admitRm(key));
         } else {
-            done.accept("it sent no seata.access-key");
+            done.accept("the client sent no seata.access-key");
         }
     }
 
     private String onVerdict(AuthResult verdict, boolean isRm, Identity key) {
         if (verdict instanceof AuthResult.Unavailable) {
-            return "its seata.access-key cannot be checked now";
+            return "its seata.access-key cannot be verified at the moment";
         }
         if (!(verdict instanceof AuthResult.Granted granted)) {
             return "its seata.access-key is not a valid token";

@@ -56,7 +56,7 @@ sealed interface SeataRequest {
         try {
             return read(in.getShort(), in);
         } catch (BufferUnderflowException tooShort) {
-            throw new IllegalArgumentException("a message ends early", tooShort);
+            throw new IllegalArgumentException("the message is truncated", tooShort);
         }
     }
 
@@ -83,7 +83,7 @@ sealed interface SeataRequest {
                 yield new BranchReport(xid, branch, status, longString(in), SeataBranchType.of(in.get()));
             }
             case SeataMessageType.MERGED -> merged(in);
-            default -> throw new IllegalArgumentException("nobody asks a " + type);
+            default -> throw new IllegalArgumentException("unknown request type " + type);
         };
     }
 
@@ -115,7 +115,7 @@ sealed interface SeataRequest {
         for (int i = 0; i < count; i++) {
             int type = in.getShort();
             if (type == SeataMessageType.MERGED) {
-                throw new IllegalArgumentException("messages are merged twice");
+                throw new IllegalArgumentException("a merged message contains another merged message");
             }
             all.add(read(type, in));
         }

@@ -29,7 +29,7 @@ final class SeataSettings {
                             "connections",
                             1,
                             1_000_000,
-                            "Connections of Seata's clients; an application has two as a rule."),
+                            "Maximum number of Seata client connections; an application usually opens two."),
                     Setting.of(
                             Type.TEXT,
                             ADVERTISED_HOST,
@@ -39,7 +39,7 @@ final class SeataSettings {
                             Type.LIST,
                             REGISTRY_TYPES,
                             "",
-                            "Where this node registers itself for Seata's clients: eureka (the service registry), zk (the znode tree), or both."),
+                            "Registries in which this node registers itself for Seata clients: eureka (the service registry), zk (the znode tree), or both."),
                     Setting.of(
                             Type.TEXT,
                             REGISTRY_CLUSTER,
@@ -51,7 +51,7 @@ final class SeataSettings {
                             "days",
                             2,
                             3_650,
-                            "Seata's clients delete undo_log rows older than this. Rows of open transactions are kept."),
+                            "Age after which Seata clients delete undo_log rows. Rows of open transactions are kept."),
                     Setting.number(
                             UNDO_LOG_INTERVAL,
                             "86400000",

@@ -18,7 +18,7 @@ final class SevenZDecompressor {
 
     static InputStream open(InputStream archive) throws IOException {
         if (!Arrays.equals(archive.readNBytes(MAGIC.length), MAGIC)) {
-            throw new IOException("it is not a 7z archive");
+            throw new IOException("the data is not a 7z archive");
         }
         archive.skipNBytes(HEADER_BYTES - MAGIC.length);
         // The default dictionary has 8 MiB, as the clients'. The cache reuses it.

@@ -184,14 +184,14 @@ class SeataMessagesTest {
     @Test
     void malformedRequestsAreRejected() {
         assertThatThrownBy(() -> read(new SeataFields.Writer(99).toByteArray()))
-                .hasMessageContaining("nobody asks a 99");
+                .hasMessageContaining("unknown request type 99");
         assertThatThrownBy(() -> read(new SeataFields.Writer(SeataMessageType.COMMIT).number(500, 2).toByteArray()))
-                .hasMessageContaining("a text of 500 bytes with 0 left");
+                .hasMessageContaining("string length 500 exceeds the 0 remaining bytes");
         assertThatThrownBy(() -> read(new SeataFields.Writer(SeataMessageType.BEGIN).number(1, 1).toByteArray()))
-                .hasMessageContaining("ends early");
+                .hasMessageContaining("is truncated");
         byte[] twice =
                 new SeataFields.Writer(SeataMessageType.MERGED).number(0, 4).number(1, 2).number(SeataMessageType.MERGED, 2).toByteArray();
-        assertThatThrownBy(() -> read(twice)).hasMessageContaining("merged twice");
+        assertThatThrownBy(() -> read(twice)).hasMessageContaining("contains another merged message");
     }
 
     @Test

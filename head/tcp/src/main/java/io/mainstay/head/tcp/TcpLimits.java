@@ -13,7 +13,7 @@ import java.time.Duration;
 public record TcpLimits(int maxSockets, Duration idleTimeout) {
 
     public TcpLimits {
-        Check.that(maxSockets > 0, "%s sockets, allowed: 1 and up", maxSockets);
-        Check.that(!idleTimeout.isNegative(), "idle for %s", idleTimeout);
+        Check.that(maxSockets > 0, "Max sockets is %s, but must be at least 1", maxSockets);
+        Check.that(!idleTimeout.isNegative(), "Idle timeout is %s, but must not be negative", idleTimeout);
     }
 }

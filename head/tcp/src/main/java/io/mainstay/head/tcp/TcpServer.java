@@ -208,7 +208,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             Supplier<C> connectionFactory) {
         if (closing || open.size() >= limits.maxSockets()) {
             // No answer: who says nothing yet is not worth the memory of a sentence.
-            LOG.debug("{} client {}: too many sockets", name, channel.remoteAddress());
+            LOG.debug("Rejected {} client {}: too many connections, or shutting down", name, channel.remoteAddress());
             channel.close();
             return;
         }
@@ -252,7 +252,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
                     (channel, connection) ->
                             channel.eventLoop().execute(() -> action.accept(connection)));
         } catch (RejectedExecutionException closed) {
-            LOG.debug("The event loops of {} have ended", name);
+            LOG.debug("The event loops of {} are shut down", name);
         }
     }
 
@@ -261,7 +261,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         try {
             loops.forEach(loop -> loop.execute(() -> action.accept((EventLoop) loop)));
         } catch (RejectedExecutionException closed) {
-            LOG.debug("The event loops of {} have ended", name);
+            LOG.debug("The event loops of {} are shut down", name);
         }
     }
 
@@ -284,7 +284,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
                 loops.shutdownGracefully(100, CLOSE_SECONDS * 1000, TimeUnit.MILLISECONDS)
                         .awaitUninterruptibly(CLOSE_SECONDS + 1, TimeUnit.SECONDS);
         if (!terminated) {
-            LOG.warn("The event loops of {} did not end in time", name);
+            LOG.warn("The event loops of {} did not shut down in time", name);
         }
     }
 

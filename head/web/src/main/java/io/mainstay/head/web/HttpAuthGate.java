@@ -27,10 +27,10 @@ public final class HttpAuthGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpAuthGate.class);
     private static final String MISSING_CREDENTIALS =
-            "This node has users: send the credentials of one, Basic or a token as Bearer.";
-    private static final String INVALID_CREDENTIALS = "User and password, or the token, are not known here.";
+            "Authentication required: send Basic credentials or a Bearer token.";
+    private static final String INVALID_CREDENTIALS = "Invalid user name, password or token.";
     private static final String BUSY =
-            "Too many passwords are being checked; try again in a second.";
+            "Too many pending password checks; retry in a second.";
 
     private final Authenticator authenticator;
     private final RejectionHandler rejectionHandler;
@@ -103,7 +103,7 @@ public final class HttpAuthGate {
                     pending.decrementAndGet();
                     if (result instanceof AuthResult.Denied) {
                         // As many lines as passwords can be hashed in a second, however many come.
-                        LOG.warn("Refused {} from {}", credentials, request.remoteAddress());
+                        LOG.warn("Authentication failed for {} from {}", credentials, request.remoteAddress());
                     }
                     loop.runOnContext(
                             ignored -> {

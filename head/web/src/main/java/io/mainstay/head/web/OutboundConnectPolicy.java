@@ -43,7 +43,7 @@ public record OutboundConnectPolicy(boolean loopback, Supplier<List<Endpoint>> o
                 || address.isMulticastAddress()
                 || address.isAnyLocalAddress()) {
             return Optional.of(
-                    "%s is %s, and this node connects to no link-local, multicast or unspecified address"
+                    "%s resolves to %s; link-local, multicast and unspecified addresses are not allowed"
                             .formatted(target, address.getHostAddress()));
         }
         if (ownEndpoints.get().stream().anyMatch(endpoint -> endpoint.port() == port) && isLocalAddress(address)) {
@@ -51,7 +51,7 @@ public record OutboundConnectPolicy(boolean loopback, Supplier<List<Endpoint>> o
         }
         return address.isLoopbackAddress() && !loopback && !isAllowedTarget(host, port)
                 ? Optional.of(
-                        "%s is on the node's own machine, and its operator has not named it"
+                        "%s is a loopback address and is not an allowed target"
                                 .formatted(target))
                 : Optional.empty();
     }

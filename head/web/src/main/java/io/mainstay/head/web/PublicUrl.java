@@ -31,7 +31,7 @@ public record PublicUrl(String scheme, String authority) {
             // Refused below, like a URL of another kind.
         }
         throw new IllegalArgumentException(
-                "'" + text + "' is no address of a page; allowed: https://mainstay.example.org");
+                "'" + text + "' is not a valid public URL; expected an http or https URL such as https://mainstay.example.org");
     }
 
     /// What a browser sends as `Origin` with requests of that page.

@@ -54,7 +54,7 @@ public final class RequestBodyReader {
 
     private static void rejectTooLarge(HttpServerRequest request, int maxBytes) {
         HttpResponses.reject(
-                request, 413, "The body is too large; at most " + maxBytes + " bytes are taken.");
+                request, 413, "The request body exceeds the limit of " + maxBytes + " bytes.");
     }
 
     /// One body under way, on one event loop.
@@ -91,7 +91,7 @@ public final class RequestBodyReader {
                 HttpResponses.reject(
                         request,
                         408,
-                        "The body did not come within %d s.".formatted(BODY_TIMEOUT_MS / 1_000));
+                        "The request body was not received within %d s.".formatted(BODY_TIMEOUT_MS / 1_000));
             }
         }
 
@@ -119,14 +119,14 @@ public final class RequestBodyReader {
                 return;
             }
             if (!encoding.equalsIgnoreCase("gzip") && !encoding.equalsIgnoreCase("x-gzip")) {
-                HttpResponses.text(request, 415, "Content-Encoding may be gzip or absent.");
+                HttpResponses.text(request, 415, "Unsupported Content-Encoding: use gzip or omit the header.");
                 return;
             }
             switch (Gzip.decompress(bytes, maxBytes)) {
                 case Gzip.Decompressed decompressed -> onBody.handle(decompressed.bytes());
                 case Gzip.TooLarge tooLarge -> rejectTooLarge(request, maxBytes);
                 case Gzip.Corrupt corrupt ->
-                        HttpResponses.text(request, 400, "The body is not valid gzip.");
+                        HttpResponses.text(request, 400, "The request body is not valid gzip.");
             }
         }
     }

@@ -73,7 +73,7 @@ final class RequestHeaderTimeout extends ChannelInboundHandlerAdapter {
             return;
         }
         LOG.info(
-                "Closed a connection from {}: its request line and headers did not come within {} s",
+                "Closed connection from {}: request line and headers not received within {} s",
                 context.channel().remoteAddress(),
                 TimeUnit.NANOSECONDS.toSeconds(timeoutNanos));
         context.writeAndFlush(Unpooled.copiedBuffer(TIMEOUT_RESPONSE, CharsetUtil.US_ASCII))

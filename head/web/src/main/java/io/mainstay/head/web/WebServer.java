@@ -81,7 +81,7 @@ public final class WebServer implements AutoCloseable {
                     Throwable cause = failed.getCause() == null ? failed : failed.getCause();
                     throw unavailable(config, cause);
                 }
-                LOG.debug("Port {} was taken before it could be used", port, failed);
+                LOG.debug("Free port {} was taken by another process before it could be bound", port, failed);
             }
         }
     }
@@ -124,7 +124,7 @@ public final class WebServer implements AutoCloseable {
                     .orTimeout(CLOSE_SECONDS, TimeUnit.SECONDS)
                     .join();
         } catch (CompletionException failed) {
-            LOG.warn("The listener on port {} did not close in order", port, failed);
+            LOG.warn("The listener on port {} did not close cleanly", port, failed);
         }
     }
 
@@ -161,7 +161,7 @@ public final class WebServer implements AutoCloseable {
         try {
             handler.handle(request);
         } catch (RuntimeException error) {
-            LOG.error("{} {} could not be answered", request.method(), request.path(), error);
+            LOG.error("Failed to handle {} {}", request.method(), request.path(), error);
             HttpResponses.reject(request, 500, "");
         }
     }
@@ -171,11 +171,11 @@ public final class WebServer implements AutoCloseable {
         if (LOG.isInfoEnabled()) {
             Throwable cause = request.decoderResult().cause();
             LOG.info(
-                    "Refused a request from {} on port {}: {}",
+                    "Rejected a request from {} on port {}: {}",
                     request.remoteAddress(),
                     request.localAddress().port(),
                     cause == null
-                            ? "it cannot be read"
+                            ? "malformed request"
                             : sanitizeForLog(String.valueOf(cause.getMessage())));
         }
         HttpServerRequest.DEFAULT_INVALID_REQUEST_HANDLER.handle(request);

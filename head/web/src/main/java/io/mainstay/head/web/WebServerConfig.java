@@ -36,7 +36,7 @@ public record WebServerConfig(
                     "bytes",
                     1_024,
                     64 << 20,
-                    "Largest request body of the HTTP heads, as sent and again after decompression.");
+                    "Max size of a request body on the HTTP listeners, both as sent and after decompression.");
 
     public WebServerConfig {
         Check.that(port >= 0 && port <= 65_535, "%s.port is %s, allowed: 0 to 65535", head, port);

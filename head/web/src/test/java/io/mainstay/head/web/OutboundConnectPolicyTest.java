@@ -57,7 +57,7 @@ class OutboundConnectPolicyTest {
     @Test
     void loopbackIsAllowedOnALoopbackNodeOrIfListed() throws UnknownHostException {
         assertThat(rejectionReason(loopbackNode, "localhost", 9000, 127, 0, 0, 1)).isEmpty();
-        assertThat(rejectionReason(reachableNode, "localhost", 9000, 127, 0, 0, 1)).contains("has not named it");
+        assertThat(rejectionReason(reachableNode, "localhost", 9000, 127, 0, 0, 1)).contains("is not an allowed target");
         assertThat(rejectionReason(reachableNode, "LOCALHOST", 8080, 127, 0, 0, 1)).isEmpty();
         assertThat(rejectionReason(reachableNode, "127.0.0.1", 9000, 127, 0, 0, 1)).isEmpty();
     }

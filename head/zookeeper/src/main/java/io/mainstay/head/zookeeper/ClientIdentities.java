@@ -83,7 +83,7 @@ final class ClientIdentities {
             return Base64.getEncoder()
                     .encodeToString(MessageDigest.getInstance("SHA-1").digest(credentials));
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JVM has SHA-1", impossible);
+            throw new IllegalStateException("Every JVM must support SHA-1", impossible);
         }
     }
 }

@@ -61,7 +61,7 @@ final class ConfigZnodeUpdater {
                 0,
                 List.of(AclIdentity.SUPER),
                 List.of(new ZnodeChange.SetData(ZnodePath.CONFIG, newData, before.version())),
-                outcome -> LOG.debug("the znode of the servers: {}", outcome));
+                outcome -> LOG.debug("Update of /zookeeper/config: {}", outcome));
     }
 
     private String formatServers(SortedMap<Integer, EnsembleMember> all) {

@@ -48,7 +48,7 @@ record SaslUsers(Map<String, String> passwords) {
             }
             if (colon < 1 || colon == line.length() - 1) {
                 throw new IOException(
-                        "%s, line %d: a line is NAME:PASSWORD".formatted(file, lineNumber));
+                        "%s, line %d: expected NAME:PASSWORD".formatted(file, lineNumber));
             }
             passwords.put(line.substring(0, colon), line.substring(colon + 1));
         }

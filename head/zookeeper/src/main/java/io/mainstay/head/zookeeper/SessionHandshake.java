@@ -67,7 +67,7 @@ final class SessionHandshake {
             return;
         }
         LOG.info(
-                "{} has seen change 0x{}, this node 0x{}: it has to ask another",
+                "Rejected {}: it has seen zxid 0x{}, but this node is at 0x{}; it must try another node",
                 connection,
                 Long.toHexString(request.lastZxidSeen()),
                 Long.toHexString(coordination.tree().zxid()));
@@ -118,7 +118,7 @@ final class SessionHandshake {
             case SessionOutcome.Expired _ ->
                     connection.sendAndClose(request.encodeExpired(connection.replies()));
             case SessionOutcome.Unavailable unavailable -> {
-                LOG.info("{} gets no session: {}", connection, unavailable.reason());
+                LOG.info("Cannot establish a session for {}: {}", connection, unavailable.reason());
                 connection.close();
             }
         }

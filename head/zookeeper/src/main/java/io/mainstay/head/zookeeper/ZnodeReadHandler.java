@@ -148,7 +148,7 @@ final class ZnodeReadHandler {
                 return ops;
             }
             if (type != OpCode.GET_DATA && type != OpCode.GET_CHILDREN) {
-                throw new MalformedRecordException("type " + type + " among reads");
+                throw new MalformedRecordException("opcode " + type + " is not allowed in a multiRead");
             }
             ops.add(new MultiReadOp(type, in.readString()));
             in.readBool();
@@ -174,7 +174,7 @@ final class ZnodeReadHandler {
         }
         response.release();
         LOG.warn(
-                "{}: multiRead of {} znodes rejected: the response is above {} bytes",
+                "Rejected multiRead from {} for {} znodes: the response exceeds {} bytes",
                 watcher,
                 ops.size(),
                 MAX_MULTI_READ_BYTES);

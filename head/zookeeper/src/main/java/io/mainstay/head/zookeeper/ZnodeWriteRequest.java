@@ -61,7 +61,7 @@ record ZnodeWriteRequest(int type, List<Integer> opCodes, List<ZnodeChange> chan
                 return new ZnodeWriteRequest(type, opCodes, changes);
             }
             if (!isSingleWrite(opCode)) {
-                throw new MalformedRecordException("type " + opCode + " in a multi");
+                throw new MalformedRecordException("opcode " + opCode + " is not allowed in a multi");
             }
             opCodes.add(opCode);
             changes.add(decodeChange(opCode, in));
@@ -86,7 +86,7 @@ record ZnodeWriteRequest(int type, List<Integer> opCodes, List<ZnodeChange> chan
                 var acl = in.readAcl();
                 int flags = in.readInt();
                 if (flags < 0 || flags >= MODES.length) {
-                    throw new MalformedRecordException("flags " + flags + " of a new znode");
+                    throw new MalformedRecordException("create flags " + flags + " are invalid");
                 }
                 long ttlMs = opCode == OpCode.CREATE_TTL ? in.readLong() : 0;
                 yield new ZnodeChange.Create(path, data, acl, MODES[flags], ttlMs);

@@ -59,7 +59,7 @@ final class ZooKeeperAuthentication {
                 identities.add(new AclIdentity("x509", certificate.getSubjectX500Principal().getName()));
             }
         } catch (SSLPeerUnverifiedException none) {
-            LOG.debug("{} has no certificate", connection);
+            LOG.debug("No TLS certificate from {}", connection);
         }
     }
 
@@ -103,7 +103,7 @@ final class ZooKeeperAuthentication {
         switch (result) {
             case AuthResult.Granted(var principal) -> authorizer.logIn(principal);
             case AuthResult.Denied _ ->
-                    LOG.info("{} showed a name and password of no user", connection);
+                    LOG.info("Digest credentials from {} match no user", connection);
             case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ -> {
                 // It asks again with its next connection.
                 connection.close();
@@ -117,7 +117,7 @@ final class ZooKeeperAuthentication {
         if (success) {
             request.complete(connection.replies().headerOnly(xid, zxid, ZooKeeperErrorCode.OK));
         } else {
-            LOG.info("{}: no proof of scheme {}", connection, scheme);
+            LOG.info("Authentication failed for {} with scheme {}", connection, scheme);
             connection.sendAndClose(connection.replies().headerOnly(xid, zxid, ZooKeeperErrorCode.AUTH_FAILED));
         }
     }
@@ -144,7 +144,7 @@ final class ZooKeeperAuthentication {
             }
             request.complete(connection.replies().success(xid, zxid, out -> out.writeBuffer(challenge)));
         } catch (SaslException error) {
-            LOG.info("{}: no proof by SASL: {}", connection, error.getMessage());
+            LOG.info("SASL authentication failed for {}: {}", connection, error.getMessage());
             // The Java client ignores the error code. It reports AuthFailed for a null token, and
             // takes a response without a token for a broken connection.
             connection.sendAndClose(

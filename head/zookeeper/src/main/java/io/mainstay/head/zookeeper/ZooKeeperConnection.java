@@ -131,7 +131,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
                         : "127.0.0.1";
         authentication = new ZooKeeperAuthentication(this, head, address);
         if (!head.connections().register(this, address)) {
-            LOG.warn("{}: its address has too many connections", this);
+            LOG.warn("Rejected {}: too many connections from its address (zookeeper.max-connections-per-address)", this);
             close();
         }
     }
@@ -172,19 +172,19 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     }
 
     private Channel channel() {
-        return Check.present(channel, "a connection without a channel");
+        return Check.present(channel, "The connection has no channel yet");
     }
 
     private ChannelHandlerContext out() {
-        return Check.present(out, "a connection without a channel");
+        return Check.present(out, "The connection has no channel yet");
     }
 
     ZooKeeperReplyEncoder replies() {
-        return Check.present(replies, "a connection without a channel");
+        return Check.present(replies, "The connection has no channel yet");
     }
 
     ZooKeeperAuthentication authentication() {
-        return Check.present(authentication, "a connection without a channel");
+        return Check.present(authentication, "The connection has no channel yet");
     }
 
     ReplyOrder order() {
@@ -192,7 +192,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     }
 
     SessionOutcome.Open session() {
-        return Check.present(session, "a request before the session");
+        return Check.present(session, "The connection has no session yet");
     }
 
     /// 0: it has none. Any thread.
@@ -290,7 +290,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
                 handshake.start();
             }
         } catch (MalformedRecordException | IndexOutOfBoundsException malformed) {
-            LOG.info("{} sent what is no request: {}", this, malformed.getMessage());
+            LOG.info("Disconnecting {}: malformed request: {}", this, malformed.getMessage());
             close();
         } finally {
             frame.release();
@@ -378,7 +378,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         frame.release();
         // A channel that is closed has no room either.
         if (open.isActive()) {
-            LOG.warn("{} does not read what it is told: its connection ends", this);
+            LOG.warn("Disconnecting {}: it is not reading its responses and watch events", this);
             close();
         }
     }
@@ -436,11 +436,11 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof IOException) {
-            LOG.debug("{} is gone", this, cause);
+            LOG.debug("Lost the connection to {}", this, cause);
         } else if (cause instanceof DecoderException) {
-            LOG.info("{} is disconnected: {}", this, cause.getMessage());
+            LOG.info("Disconnecting {}: {}", this, cause.getMessage());
         } else {
-            LOG.warn("{} is disconnected", this, cause);
+            LOG.warn("Disconnecting {} after an unexpected error", this, cause);
         }
         context.close();
     }

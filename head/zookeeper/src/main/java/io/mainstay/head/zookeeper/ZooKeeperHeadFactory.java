@@ -67,29 +67,29 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                         "connections",
                         1,
                         1_000_000,
-                        "ZooKeeper clients that are let in, with and without TLS together; one more loses its connection."),
+                        "Max ZooKeeper connections, plain and TLS together; further connections are closed."),
                 Setting.number(
                         MAX_PER_ADDRESS,
                         "1000",
                         "connections",
                         1,
                         1_000_000,
-                        "ZooKeeper clients of one address that are let in."),
+                        "Max ZooKeeper connections from one IP address."),
                 Setting.of(
                         Type.TEXT,
                         TREE_PORTS,
                         "",
-                        "Ports of further trees for ZooKeeper clients, as 2182,2183: the first belongs to tree 2, the next to tree 3, up to tree 8. Each tree has znodes, sessions and locks of its own."),
+                        "Ports of additional ZooKeeper trees, such as 2182,2183: the first serves tree 2, the next tree 3, up to tree 8. Each tree has its own znodes, sessions and locks."),
                 Setting.of(
                         Type.TEXT,
                         TLS_TREE_PORTS,
                         "",
-                        "The same over TLS, if `tls.certificate` is set: a tree may have a port of each kind."),
+                        "TLS ports of additional ZooKeeper trees, used if `tls.certificate` is set. A tree may have both a plain and a TLS port."),
                 Setting.of(
                         Type.PATH,
                         SASL_USERS,
                         "",
-                        "File with a line NAME:PASSWORD for each ZooKeeper client that proves itself by SASL's DIGEST-MD5; read at the start."),
+                        "File with one NAME:PASSWORD line per ZooKeeper user that authenticates with SASL DIGEST-MD5; read at startup."),
                 Setting.of(
                         Type.LIST,
                         SASL_SUPER_USERS,
@@ -99,22 +99,22 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                         Type.SWITCH,
                         SKIP_ACL,
                         "false",
-                        "Skips the ACL checks of znodes for all clients of this node, as ZooKeeper's skipACL. ACLs are still stored, and a closed port still requires a user."),
+                        "Skips znode ACL checks for all clients of this node, like ZooKeeper's skipACL. ACLs are still stored, and a port that requires authentication still requires it."),
                 Setting.of(
                         Type.PATH,
                         CLIENT_CA,
                         "",
-                        "PEM file with the certificates that sign those of ZooKeeper clients; access lists name them by the scheme x509."),
+                        "PEM file with the CAs for ZooKeeper client certificates; ACLs refer to these clients with the x509 scheme."),
                 Setting.choice(
                         CLIENT_CERTIFICATE,
                         "optional",
                         List.of("optional", "required"),
-                        "With zookeeper-tls.client-ca: whether a ZooKeeper client without a certificate of its own is turned away."),
+                        "Whether ZooKeeper clients must present a certificate; applies if zookeeper-tls.client-ca is set."),
                 Setting.of(
                         Type.TEXT,
                         SUPER_DIGEST,
                         "",
-                        "`user:hash` of who may do everything in the tree, as ZooKeeper's DigestAuthenticationProvider.superDigest; empty: nobody."));
+                        "`user:hash` of the super user, who bypasses all ACLs, like ZooKeeper's DigestAuthenticationProvider.superDigest; empty for none."));
     }
 
     @Override
@@ -143,13 +143,13 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                 continue;
             }
             if (!text.matches("\\d{1,5}") || Integer.parseInt(text) > 65_535) {
-                throw new IllegalArgumentException("has '" + text + "', which is no port");
+                throw new IllegalArgumentException("contains '" + text + "', which is not a valid port");
             }
             ports.add(Integer.parseInt(text));
         }
         if (ports.size() >= CoordinationTrees.MAX_TREES) {
             throw new IllegalArgumentException(
-                    "names %d ports, %d are allowed".formatted(ports.size(), CoordinationTrees.MAX_TREES - 1));
+                    "lists %d ports, but at most %d are allowed".formatted(ports.size(), CoordinationTrees.MAX_TREES - 1));
         }
         return ports;
     }
@@ -235,7 +235,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
     private static ZooKeeperHead createHead(
             HeadContext context, CoordinationTrees trees, int number, SaslUsers saslUsers) {
         SettingValues values = context.settings();
-        Coordination coordination = Check.present(trees.tree(number), "no tree %d", number);
+        Coordination coordination = Check.present(trees.tree(number), "Tree %d does not exist", number);
         ZooKeeperConnectionRegistry clients = new ZooKeeperConnectionRegistry(values.intValue(MAX_PER_ADDRESS));
         coordination.onSessionEnd(clients::onSessionEnded);
         TreeQuorums quorums = context.services().get(TreeQuorums.class);

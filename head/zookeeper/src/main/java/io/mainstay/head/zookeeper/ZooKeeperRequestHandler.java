@@ -74,7 +74,7 @@ final class ZooKeeperRequestHandler {
         try {
             handle(xid, type, bytes, in);
         } catch (MalformedRecordException malformed) {
-            LOG.info("{}: a request of type {}: {}", connection, type, malformed.getMessage());
+            LOG.info("Malformed request from {} with opcode {}: {}", connection, type, malformed.getMessage());
             reject(xid, type, ZooKeeperErrorCode.MARSHALLING);
         }
     }
@@ -120,12 +120,12 @@ final class ZooKeeperRequestHandler {
             case OpCode.WHO_AM_I -> respond(() -> whoAmI(xid));
             case OpCode.RECONFIG -> {
                 LOG.warn(
-                        "{} wants to change who the servers are: that is done by 'mainstay cluster invite' and 'mainstay cluster remove'",
+                        "Rejected reconfig from {}: change the members with 'mainstay cluster invite' and 'mainstay cluster remove'",
                         connection);
                 respond(() -> replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.RECONFIG_DISABLED));
             }
             default -> {
-                LOG.info("{}: requests of type {} are unknown", connection, type);
+                LOG.info("Disconnecting {}: unknown opcode {}", connection, type);
                 connection.sendAndClose(replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.UNIMPLEMENTED));
             }
         }
@@ -147,7 +147,7 @@ final class ZooKeeperRequestHandler {
 
     void rejectTooLarge(OversizedRequest oversized) {
         LOG.warn(
-                "{}: request of type {} rejected: {} bytes, above coordination.max-request-bytes ({})",
+                "Rejected request from {} with opcode {}: {} bytes, above coordination.max-request-bytes ({})",
                 connection,
                 oversized.type(),
                 oversized.bytes(),
@@ -270,7 +270,7 @@ final class ZooKeeperRequestHandler {
             return replies.headerOnly(xid, zxid, ZooKeeperErrorCode.OK);
         }
         // Clients ignore this error, see reject.
-        LOG.info("{} is disconnected: it may not read, so its watches cannot be set", connection);
+        LOG.info("Disconnecting {}: cannot restore its watches without read permission", connection);
         connection.onSessionLost();
         return replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.NO_AUTH);
     }

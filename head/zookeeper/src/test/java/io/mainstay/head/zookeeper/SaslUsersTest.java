@@ -65,6 +65,6 @@ class SaslUsersTest {
     @Test
     void malformedLineIsReportedWithItsNumber() {
         assertThatThrownBy(() -> users("ann:a\nben\n"))
-                .hasMessageEndingWith("users, line 2: a line is NAME:PASSWORD");
+                .hasMessageEndingWith("users, line 2: expected NAME:PASSWORD");
     }
 }

@@ -72,7 +72,7 @@ final class SimulatedZooKeeperServer {
                         SimulatedZooKeeperServer.class.getClassLoader(),
                         new Class<?>[] {Coordination.class},
                         (self, method, arguments) -> {
-                            if (method.getName().equals("changesInTurns")) {
+                            if (method.getName().equals("batchWritesPerIteration")) {
                                 return null;
                             }
                             try {

@@ -111,7 +111,7 @@ public final class QueueCommandCodec {
                             .flip();
             case Numbered(long sender, long number) -> encodeLongs(NUMBERED, sender, number);
             case Publish _, Chunk _, PublishChunked _, Once _ ->
-                    throw new IllegalArgumentException("a publish is encoded with its message");
+                    throw new IllegalArgumentException("A publish command must be encoded together with its message");
         };
     }
 
@@ -160,8 +160,8 @@ public final class QueueCommandCodec {
                     case PublishChunked publish -> publish.bytes();
                     case CommitHeld commit -> 2;
                     case Numbered numbered -> 1;
-                    case Held held -> throw new IllegalArgumentException("held in " + held);
-                    case Once once -> throw new IllegalArgumentException("a publish");
+                    case Held held -> throw new IllegalArgumentException("Nested held command: " + held);
+                    case Once once -> throw new IllegalArgumentException("Cannot compute the size of an idempotent publish command");
                 };
         return 32 + (long) numbers * Long.BYTES;
     }
@@ -226,7 +226,7 @@ public final class QueueCommandCodec {
 
     /// @param address of the command's first byte
     public static QueueCommand decode(int version, ByteBuffer command, long address) {
-        Check.that(version <= NUMBERED_VERSION, "a queue command of version %d", version);
+        Check.that(version <= NUMBERED_VERSION, "Unsupported queue command version %d", version);
         return decode(command.duplicate(), address - command.position());
     }
 
@@ -261,7 +261,7 @@ public final class QueueCommandCodec {
             case HELD -> new Held(in.getLong(), in.getLong(), decode(in, addressOfBuffer));
             case NUMBERED -> new Numbered(in.getLong(), in.getLong());
             case COMMIT_HELD -> new CommitHeld(in.getLong(), in.getLong(), in.getInt());
-            default -> throw new IllegalArgumentException("a queue command of kind " + kind);
+            default -> throw new IllegalArgumentException("Unknown queue command kind " + kind);
         };
     }
 

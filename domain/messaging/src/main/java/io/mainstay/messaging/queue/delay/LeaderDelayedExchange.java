@@ -207,7 +207,7 @@ final class LeaderDelayedExchange {
                 bytes = context.messageLoader().load(item.message.entry(), item.chunks);
             } catch (IOException | RuntimeException e) {
                 LOG.error(
-                        "exchange '{}' in vhost '{}': a delayed message cannot be read and is put aside; it waits until the node is started again. Run"
+                        "Cannot read a delayed message of exchange '{}' in vhost '{}'; it is skipped until the node restarts. Run"
                                 + " 'mainstay journal verify': {}",
                         view.name(),
                         view.vhost(),

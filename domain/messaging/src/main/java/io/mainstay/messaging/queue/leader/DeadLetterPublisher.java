@@ -102,7 +102,7 @@ final class DeadLetterPublisher {
             dispatcher.submit(() -> onLoaded(next, bytes), queue);
         } catch (IOException | RuntimeException e) {
             LOG.error(
-                    "queue '{}' in vhost '{}': dead message {} cannot be read and stays in its queue until that is purged or deleted: {}",
+                    "Queue '{}' in vhost '{}': cannot read message {} to dead-letter it; it remains until the queue is purged or deleted: {}",
                     queue.view.name(),
                     queue.view.vhost(),
                     next.sequence,
@@ -150,7 +150,7 @@ final class DeadLetterPublisher {
                 (sequence, outcome) -> {
                     if (outcome == PublishOutcome.FAILED) {
                         if (span != null) {
-                            span.fail("UNCONFIRMED", "it may have got lost and is tried again");
+                            span.fail("UNCONFIRMED", "The dead letter was not confirmed and will be retried");
                         }
                         inFlight--;
                         dispatcher.retryLater(

@@ -192,7 +192,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         QueueEntry entry = cachedEntry;
         if (entry == null || sequence != cachedSequence) {
             entry =
-                    Check.present(state, "queue %d", view.id())
+                    Check.present(state, "Queue %d has no replicated state", view.id())
                             .levelOf(sequence)
                             .entry(MessageSequence.number(sequence));
             cachedEntry = entry;

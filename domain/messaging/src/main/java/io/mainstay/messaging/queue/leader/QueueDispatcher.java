@@ -596,7 +596,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         try {
             work.run();
         } catch (RuntimeException e) {
-            LOG.error("a turn of messaging failed in part; the rest goes on", e);
+            LOG.error("A queue dispatcher task failed; continuing with the remaining tasks", e);
         }
     }
 

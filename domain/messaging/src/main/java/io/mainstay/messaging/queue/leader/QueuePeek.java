@@ -60,7 +60,7 @@ final class QueuePeek {
                 found.add(new Delivery(peeked.sequence, peeked.redelivered, peeked.returns, message));
             } catch (IOException | RuntimeException e) {
                 LOG.info(
-                        "queue '{}' in vhost '{}': message {} cannot be shown: it is gone, or cannot be read: {}",
+                        "Queue '{}' in vhost '{}': cannot peek at message {}, which was removed or is unreadable: {}",
                         queue.view.name(),
                         queue.view.vhost(),
                         item.message.sequence,

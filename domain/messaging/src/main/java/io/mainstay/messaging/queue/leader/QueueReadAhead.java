@@ -154,7 +154,7 @@ final class QueueReadAhead {
             return;
         }
         LOG.error(
-                "queue '{}' in vhost '{}': message {} cannot be read and is put aside: it stays in the queue until that is purged or"
+                "Queue '{}' in vhost '{}': cannot read message {}; it is skipped and remains until the queue is purged or"
                         + " deleted. Run 'mainstay journal verify': {}",
                 queue.view.name(),
                 queue.view.vhost(),

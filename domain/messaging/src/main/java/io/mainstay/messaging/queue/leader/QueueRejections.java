@@ -29,7 +29,7 @@ public final class QueueRejections {
     public static Rejected unreachable(QueueView queue) {
         return new Rejected(
                 Reason.INACCESSIBLE,
-                displayName(queue) + " is down or inaccessible: no node that can be reached leads it");
+                displayName(queue) + " is down or inaccessible: it has no reachable leader");
     }
 
     private static String displayName(QueueView queue) {

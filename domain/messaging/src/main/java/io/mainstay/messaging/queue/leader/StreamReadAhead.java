@@ -180,7 +180,7 @@ final class StreamReadAhead {
         }
         failures = 0;
         LOG.error(
-                "queue '{}' in vhost '{}': the message at offset {} cannot be read, and consumer '{}' goes on behind it. Run 'mainstay journal verify': {}",
+                "Queue '{}' in vhost '{}': cannot read the message at offset {}; consumer '{}' skips it. Run 'mainstay journal verify': {}",
                 queue.view.name(),
                 queue.view.vhost(),
                 offset,

@@ -141,7 +141,7 @@ final class UnackedMessages {
         }
         if (!overdue.isEmpty()) {
             LOG.warn(
-                    "queue '{}' in vhost '{}': {} deliveries were not acknowledged within {} ms; their channels are closed and they come back",
+                    "Queue '{}' in vhost '{}': {} deliveries were not acknowledged within {} ms; closing their channels and requeuing the messages",
                     queue.view.name(),
                     queue.view.vhost(),
                     overdue.size(),

@@ -56,14 +56,14 @@ final class ClientUnacked {
 
     private void rememberAcks(long[] settled) {
         if (settled.length == 2) {
-            recentAckRanges(settled[0], settled[1]);
+            recordAck(settled[0], settled[1]);
         } else {
             addRecent(settled.clone());
         }
     }
 
     /// These are acknowledged, and were never added here.
-    void recentAckRanges(long first, long end) {
+    void recordAck(long first, long end) {
         long[] last = recentAcks.peekLast();
         if (last != null && last[last.length - 1] + 1 == first) {
             // As most come: in order.

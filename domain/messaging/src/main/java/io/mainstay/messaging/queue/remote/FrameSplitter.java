@@ -45,7 +45,7 @@ final class FrameSplitter {
 
     /// The parcel that the frame completes, or `null`. Frames of one node only, in their order.
     @Nullable SessionPayload reassemble(ByteBuffer frame) {
-        Check.that(frame.remaining() >= HEADER_BYTES, "a frame of %d bytes", frame.remaining());
+        Check.that(frame.remaining() >= HEADER_BYTES, "Queue session frame is shorter than its header: %d bytes", frame.remaining());
         long session = frame.getLong();
         boolean last = frame.get() == 1;
         ByteArrayOutputStream buffer = partial.get(session);

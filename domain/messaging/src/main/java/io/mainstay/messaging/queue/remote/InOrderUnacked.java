@@ -38,7 +38,7 @@ final class InOrderUnacked {
         while (!inOrder.isEmpty() && inOrder.peekLong() <= end) {
             long settled = inOrder.pollLong();
             if (settlement == Settlement.ACK) {
-                fallback.recentAckRanges(settled, settled);
+                fallback.recordAck(settled, settled);
             }
         }
     }

@@ -87,7 +87,7 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
     @Override
     public void proposeFreeing(Proposal proposal) {
         throw new Check.InvariantViolation(
-                "only its leader decides for itself in raft group " + channel.group);
+                "Only the leader may propose control commands in raft group " + channel.group);
     }
 
     @Override
@@ -227,6 +227,6 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
             return new ProposalOutcome.Applied(
                     -1, Collections.nCopies(proposal.count(), PublishReply.STORED));
         }
-        return new ProposalOutcome.Unknown("nobody has led the queue's raft group for too long");
+        return new ProposalOutcome.Unknown("timed out waiting for a leader of the queue's raft group");
     }
 }

@@ -342,7 +342,7 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
             case SessionResponse.TimedOut(long number, long sequence, long timeoutMs) ->
                     dispatch(number, consumer -> consumer.onAckTimeout(sequence, timeoutMs));
             case SessionResponse.NotLeader _, SessionResponse.Proposed _, SessionResponse.CallResponse _ ->
-                    throw new Check.InvariantViolation("a session is told " + response);
+                    throw new Check.InvariantViolation("Unexpected response for a queue session: " + response);
         }
     }
 

@@ -169,7 +169,7 @@ public final class RpcSessionLink implements SessionLink {
             if (conversation != null && conversation.conversationId == conversationId) {
                 close(conversation);
             }
-            throw new IllegalStateException("this talk is over");
+            throw new IllegalStateException("The queue session conversation with this node is closed");
         }
         conversation.receivedCount++;
         conversation.lastReceivedMs = nowMs.getAsLong();

@@ -27,7 +27,7 @@ final class ServedConsumer implements DeliveryListener {
     }
 
     QueueConsumer consumer() {
-        return Check.present(consumer, "consumer %d has begun", number);
+        return Check.present(consumer, "Remote consumer %d has not started", number);
     }
 
     RemoteDeliveryWindow window() {

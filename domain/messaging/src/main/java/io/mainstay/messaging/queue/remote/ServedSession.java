@@ -118,9 +118,9 @@ final class ServedSession {
 
     void handle(SessionRequest request) {
         switch (request) {
-            case SessionRequest.Open open -> throw new Check.InvariantViolation("opened twice");
+            case SessionRequest.Open open -> throw new Check.InvariantViolation("Queue session opened twice");
             case SessionRequest.LeaderElected _, SessionRequest.AllReady _ ->
-                    throw new Check.InvariantViolation("a session is asked " + request);
+                    throw new Check.InvariantViolation("Node-level request sent to a queue session: " + request);
             case SessionRequest.Consume consume -> consume(consume);
             case SessionRequest.RestoreUnacked(long id, long[] ranges) -> {
                 QueueView queue = backend.queue(id);
@@ -391,7 +391,7 @@ final class ServedSession {
                                 request,
                                 new ProposalOutcome.Rejected(
                                         ProposalOutcome.Reason.UNAVAILABLE,
-                                        "a queue is not known here yet")));
+                                        "the leader does not know a target queue yet")));
     }
 
     private void respondProposed(SessionRequest.Propose request, ProposalOutcome outcome) {
@@ -413,7 +413,7 @@ final class ServedSession {
         while (commands.hasRemaining()) {
             int bytes = commands.getInt();
             int machine = commands.get();
-            Check.that(machine == MachineId.QUEUES.number(), "a command for machine %d", machine);
+            Check.that(machine == MachineId.QUEUES.number(), "Forwarded queue proposal has a command for state machine %d", machine);
             int version = commands.get() & 0xff;
             proposal.add(MachineId.QUEUES, version, commands.slice(commands.position(), bytes));
             commands.position(commands.position() + bytes);

@@ -61,7 +61,7 @@ final class SessionFieldReader extends FieldReader {
             case NEXT -> new StreamOffset.Next();
             case AT -> new StreamOffset.At(number());
             case SINCE -> new StreamOffset.Since(number());
-            default -> throw new Check.InvariantViolation("stream offset " + kind);
+            default -> throw new Check.InvariantViolation("Unknown stream offset kind " + kind);
         };
     }
 

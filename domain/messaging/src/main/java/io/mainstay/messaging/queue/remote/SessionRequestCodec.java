@@ -149,7 +149,7 @@ final class SessionRequestCodec {
                             in.number(),
                             NumberedEnum.of(Durability.class, in.integer()),
                             in.slice());
-            default -> throw new Check.InvariantViolation("a question of kind " + kind);
+            default -> throw new Check.InvariantViolation("Unknown queue session request kind " + kind);
         };
     }
 

@@ -128,7 +128,7 @@ final class SessionResponseCodec {
                     new SessionResponse.Committed(
                             in.number(), NumberedEnum.of(CommitResult.class, in.integer()));
             case PROPOSED -> new SessionResponse.Proposed(in.number(), outcome(in));
-            default -> throw new Check.InvariantViolation("an answer of kind " + kind);
+            default -> throw new Check.InvariantViolation("Unknown queue session response kind " + kind);
         };
     }
 
@@ -152,7 +152,7 @@ final class SessionResponseCodec {
                     new ProposalOutcome.Rejected(
                             NumberedEnum.of(ProposalOutcome.Reason.class, in.integer()), in.text());
             case UNKNOWN -> new ProposalOutcome.Unknown(in.text());
-            default -> throw new Check.InvariantViolation("an outcome of kind " + kind);
+            default -> throw new Check.InvariantViolation("Unknown proposal outcome kind " + kind);
         };
     }
 }

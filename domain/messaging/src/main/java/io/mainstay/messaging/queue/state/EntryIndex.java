@@ -169,7 +169,7 @@ final class EntryIndex {
 
     private void put(long number, QueueEntry entry) {
         Slot slot = slots.getLast();
-        long[] longs = Check.present(slot.longs, "the block that grows");
+        long[] longs = Check.present(slot.longs, "The active index block is not in the heap");
         int at = (int) (number - slot.from) * LONGS_PER_ENTRY;
         longs[at] = entry.address();
         longs[at + 1] = (long) entry.bytes() << 32 | entry.bodyBytes();
@@ -420,7 +420,7 @@ final class EntryIndex {
         int last = slots.size() - 1;
         Check.that(
                 last >= 0 && number >= slots.getFirst().from && number < end,
-                "no entry %d",
+                "Queue index has no entry %d",
                 number);
         if (number >= slots.get(last).from) {
             return last;

@@ -169,7 +169,7 @@ final class HeldCommands {
                 write(ranges, out);
             }
             default ->
-                    throw new IllegalArgumentException("no command of a transaction: " + command);
+                    throw new IllegalArgumentException("Command not allowed in a transaction: " + command);
         }
     }
 
@@ -231,7 +231,7 @@ final class HeldCommands {
             }
             return new Once(new String(name, StandardCharsets.UTF_8), sequence, readCommand(in));
         }
-        throw new IllegalArgumentException("a held command of kind " + kind);
+        throw new IllegalArgumentException("Unknown held command kind " + kind);
     }
 
     private static Publish readPublish(ByteBuffer in) {

@@ -252,7 +252,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             }
             case CommitHeld commit -> commit(timeMs, commit);
             case Numbered numbered ->
-                    throw new IllegalArgumentException("not the first of its entry: " + numbered);
+                    throw new IllegalArgumentException("A Numbered command must be the first of its entry: " + numbered);
         };
     }
 
@@ -267,7 +267,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         return switch (once.publish()) {
             case Publish publish -> publish(timeMs, publish, once);
             case PublishChunked publish -> publishChunked(timeMs, publish, once);
-            default -> throw new IllegalArgumentException("no publish: " + once.publish());
+            default -> throw new IllegalArgumentException("A Once command must wrap a publish command: " + once.publish());
         };
     }
 
@@ -410,7 +410,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     /// Address and bytes of each piece of a large message's body in turn.
     public long[] chunksOf(QueueEntry entry) {
         return Check.present(
-                chunkedBodies.chunks(entry.address()), "the large message at %d", entry.address());
+                chunkedBodies.chunks(entry.address()), "No chunks are recorded for the message at address %d", entry.address());
     }
 
     private Applied<PublishReply> settle(long id, long[] ranges) {

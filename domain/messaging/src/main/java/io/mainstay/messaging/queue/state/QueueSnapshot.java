@@ -144,7 +144,7 @@ final class QueueSnapshot {
         }
         Check.that(
                 version >= VARIABLE_BLOCKS_VERSION - 1 && version <= VERSION,
-                "a snapshot of queues of version %d, this node reads %d",
+                "Unsupported queue snapshot version %d (this node's version: %d)",
                 version,
                 VERSION);
         for (long left = in.getLong(); left > 0; left--) {

@@ -197,12 +197,12 @@ public final class TopologyCommandCodec {
 
     private static VhostLimit readVhostLimit(TopologyFieldReader in) {
         String key = in.text();
-        return Check.present(VhostLimit.of(key), "limit '%s' of a vhost", key);
+        return Check.present(VhostLimit.of(key), "Unknown vhost limit '%s' in a topology command", key);
     }
 
     private static UserLimit readUserLimit(TopologyFieldReader in) {
         String key = in.text();
-        return Check.present(UserLimit.of(key), "limit '%s' of a user", key);
+        return Check.present(UserLimit.of(key), "Unknown user limit '%s' in a topology command", key);
     }
 
     /// A failed check if the bytes are not a command.
@@ -226,7 +226,7 @@ public final class TopologyCommandCodec {
                             new ApplyChange((int) in.number(), readChange((int) in.number(), in));
                     default -> new ApplyChange(TopologyCommand.FIRST_NODE, readChange(kind, in));
                 };
-        Check.that(!in.hasMore(), "bytes behind topology command %d", kind);
+        Check.that(!in.hasMore(), "Trailing bytes after a topology command of kind %d", kind);
         return command;
     }
 
@@ -274,7 +274,7 @@ public final class TopologyCommandCodec {
             case DELETE_VHOST_LIMIT -> new DeleteVhostLimit(in.text(), readVhostLimit(in));
             case PUT_USER_LIMIT -> new PutUserLimit(in.text(), readUserLimit(in), in.number());
             case DELETE_USER_LIMIT -> new DeleteUserLimit(in.text(), readUserLimit(in));
-            default -> throw new Check.InvariantViolation("topology command " + kind);
+            default -> throw new Check.InvariantViolation("Unknown topology command kind " + kind);
         };
     }
 }

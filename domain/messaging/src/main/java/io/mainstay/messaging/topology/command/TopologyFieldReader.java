@@ -25,7 +25,7 @@ public final class TopologyFieldReader extends FieldReader {
             FieldTable table = FieldTableCodec.decode(buffer);
             return table.isEmpty() ? FieldTable.EMPTY : table;
         } catch (FieldTableException e) {
-            throw new Check.InvariantViolation("a field table: " + e.getMessage());
+            throw new Check.InvariantViolation("Malformed field table: " + e.getMessage());
         }
     }
 }

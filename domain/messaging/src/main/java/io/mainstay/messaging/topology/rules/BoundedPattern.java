@@ -33,17 +33,17 @@ public final class BoundedPattern {
     /// What is wrong with the expression, `null` if nothing is.
     public static @Nullable String validate(String expression) {
         if (expression.length() > MAX_LENGTH) {
-            return "a regular expression has at most %d characters, not %d"
+            return "regular expression is too long: max %d characters, got %d"
                     .formatted(MAX_LENGTH, expression.length());
         }
         try {
             compile(expression);
             return null;
         } catch (PatternSyntaxException e) {
-            return "'%s' is no regular expression: %s at %d"
+            return "'%s' is not a valid regular expression: %s at index %d"
                     .formatted(expression, e.getDescription(), e.getIndex());
         } catch (StackOverflowError e) {
-            return "a regular expression is nested too deep";
+            return "regular expression is nested too deeply";
         }
     }
 
@@ -124,7 +124,7 @@ public final class BoundedPattern {
         private static final long serialVersionUID = 1L;
 
         ReadLimitException() {
-            super("a regular expression reads too much", null, false, false);
+            super("regular expression exceeded its read limit", null, false, false);
         }
     }
 }

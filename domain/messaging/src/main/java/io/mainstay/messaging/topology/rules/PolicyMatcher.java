@@ -15,7 +15,7 @@ import java.util.Set;
 /// one whose name comes first) whose pattern is found in the name. One that speaks of what a type of queue does not know is not for that type. Immutable.
 public final class PolicyMatcher {
 
-    private static final String NO_POLICY = "no policy is for the queue of a delayed exchange";
+    private static final String NO_POLICY = "Policies do not apply to the queue of a delayed exchange";
 
     public static final PolicyMatcher NONE = new PolicyMatcher(List.of());
 

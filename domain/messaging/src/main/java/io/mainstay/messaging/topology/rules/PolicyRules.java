@@ -110,7 +110,7 @@ public final class PolicyRules {
 
     private static @Nullable String findError(PutPolicy policy) {
         if (policy.name().isEmpty()) {
-            return "a policy needs a name";
+            return "policy name must not be empty";
         }
         if (!APPLY_TO.contains(policy.applyTo())) {
             return "apply-to '%s' unrecognised; should be one of: 'queues', 'classic_queues',  'quorum_queues', 'streams', 'exchanges', or 'all'"

@@ -29,12 +29,12 @@ public final class TopicArgument {
             return null;
         }
         if (!request.vhost().equals(VHOST)) {
-            return "topics are shown in the virtual host '/' only";
+            return "topic-backed streams are supported only in vhost '/'";
         }
         String name = request.name();
         return name.equals(topic) || isPartitionName(name, topic + "-")
                 ? null
-                : "a stream has the name of its topic, '%1$s', or of a partition of it, as '%1$s-0'"
+                : "the stream must be named after its topic, '%1$s', or after a partition, such as '%1$s-0'"
                         .formatted(topic);
     }
 

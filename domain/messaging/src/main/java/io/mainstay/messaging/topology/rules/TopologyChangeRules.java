@@ -54,7 +54,7 @@ public final class TopologyChangeRules {
             case DeleteExchange x -> validateNames(x.vhost(), x.name());
             case DeclareQueue q ->
                     firstError(
-                            q.name().isEmpty() ? "a queue needs a name" : null,
+                            q.name().isEmpty() ? "queue name must not be empty" : null,
                             validateNames(q.vhost(), q.name(), q.owner()),
                             validateTable(q.arguments()));
             case DeleteQueue q -> validateNames(q.vhost(), q.name());
@@ -68,7 +68,7 @@ public final class TopologyChangeRules {
                             validateTable(b.arguments()));
             case PutVhost v ->
                     firstError(
-                            v.name().isEmpty() ? "a vhost needs a name" : null,
+                            v.name().isEmpty() ? "vhost name must not be empty" : null,
                             validateNames(v.name()),
                             validateProfile(v.profile()));
             case DeleteVhost v -> validateNames(v.name());
@@ -96,11 +96,11 @@ public final class TopologyChangeRules {
 
     private static @Nullable String validateProfile(VhostProfile profile) {
         if (profile.description().length() > TopologyLimits.MAX_DESCRIPTION_LENGTH) {
-            return "a description has at most %,d characters"
+            return "vhost description is too long (max %,d characters)"
                     .formatted(TopologyLimits.MAX_DESCRIPTION_LENGTH);
         }
         if (profile.tags().size() > TopologyLimits.MAX_TAGS) {
-            return "a vhost has at most %d tags".formatted(TopologyLimits.MAX_TAGS);
+            return "vhost has too many tags (max %d)".formatted(TopologyLimits.MAX_TAGS);
         }
         return validateNames(profile.tags().toArray(String[]::new));
     }
@@ -120,7 +120,7 @@ public final class TopologyChangeRules {
             if (name.length() * 3 > TopologyLimits.MAX_NAME_BYTES) {
                 int bytes = name.getBytes(StandardCharsets.UTF_8).length;
                 if (bytes > TopologyLimits.MAX_NAME_BYTES) {
-                    return "a name or key has at most %d bytes, not %,d"
+                    return "name or key is too long: max %d bytes, got %,d"
                             .formatted(TopologyLimits.MAX_NAME_BYTES, bytes);
                 }
             }
@@ -135,7 +135,7 @@ public final class TopologyChangeRules {
         try {
             int bytes = FieldTableCodec.encode(table).length;
             return bytes > TopologyLimits.MAX_TABLE_BYTES
-                    ? "arguments have at most %,d bytes, not %,d"
+                    ? "arguments are too large: max %,d bytes, got %,d"
                             .formatted(TopologyLimits.MAX_TABLE_BYTES, bytes)
                     : null;
         } catch (IllegalArgumentException e) {

@@ -61,7 +61,7 @@ final class ExchangeChangeHandler {
                 request.type(),
                 Check.present(
                         ExchangeRules.routing(request.type(), request.arguments()),
-                        "exchange type %s",
+                        "Unknown exchange type %s",
                         request.type()),
                 request.type().equals(ExchangeRules.DELAYED)
                         ? ExchangeRules.delayQueue(

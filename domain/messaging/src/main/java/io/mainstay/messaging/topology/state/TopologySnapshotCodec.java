@@ -124,7 +124,7 @@ final class TopologySnapshotCodec {
     private static void readProfiles(TopologyFieldReader in, TopologyState state) {
         for (int remaining = in.count(); remaining > 0; remaining--) {
             String name = in.text();
-            VhostState vhost = Check.present(state.vhost(name), "tags of vhost '%s'", name);
+            VhostState vhost = Check.present(state.vhost(name), "Topology snapshot has tags for unknown vhost '%s'", name);
             List<String> tags = new ArrayList<>();
             for (int remainingTags = in.count(); remainingTags > 0; remainingTags--) {
                 tags.add(in.text());
@@ -223,7 +223,7 @@ final class TopologySnapshotCodec {
             case CLASSIC -> 0;
             case QUORUM -> 1;
             case STREAM -> 2;
-            case DELAYED -> throw new Check.InvariantViolation("a delayed exchange keeps its queue");
+            case DELAYED -> throw new Check.InvariantViolation("A delay queue must be stored with its exchange, not as a queue");
         };
     }
 
@@ -232,7 +232,7 @@ final class TopologySnapshotCodec {
             case 0 -> QueueView.Type.CLASSIC;
             case 1 -> QueueView.Type.QUORUM;
             case 2 -> QueueView.Type.STREAM;
-            default -> throw new Check.InvariantViolation("queue type " + number);
+            default -> throw new Check.InvariantViolation("Topology snapshot has unknown queue type " + number);
         };
     }
 
@@ -240,7 +240,7 @@ final class TopologySnapshotCodec {
     static void read(int version, ByteBuffer section, TopologyState state) {
         Check.that(
                 version >= WITHOUT_LIMITS && version <= VERSION,
-                "topology snapshot of version %d",
+                "Unsupported topology snapshot version %d",
                 version);
         TopologyFieldReader in = new TopologyFieldReader(section);
         state.clear();
@@ -266,28 +266,28 @@ final class TopologySnapshotCodec {
         if (version > WITHOUT_INCARNATIONS) {
             for (int remaining = in.count(); remaining > 0; remaining--) {
                 String name = in.text();
-                Check.present(state.vhost(name), "incarnation of vhost '%s'", name)
+                Check.present(state.vhost(name), "Topology snapshot has an incarnation for unknown vhost '%s'", name)
                         .incarnation(in.number());
             }
         }
         if (version > WITHOUT_TAGS) {
             readProfiles(in, state);
         }
-        Check.that(!in.hasMore(), "bytes behind the topology's snapshot");
+        Check.that(!in.hasMore(), "Trailing bytes after the topology snapshot");
     }
 
     private static void readLimits(TopologyFieldReader in, TopologyState state) {
         for (int remaining = in.count(); remaining > 0; remaining--) {
             String name = in.text();
-            VhostState vhost = Check.present(state.vhost(name), "limits of vhost '%s'", name);
+            VhostState vhost = Check.present(state.vhost(name), "Topology snapshot has limits for unknown vhost '%s'", name);
             String key = in.text();
-            VhostLimit limit = Check.present(VhostLimit.of(key), "limit '%s' of a vhost", key);
+            VhostLimit limit = Check.present(VhostLimit.of(key), "Topology snapshot has unknown vhost limit '%s'", key);
             vhost.limits().put(limit, in.number());
         }
         for (int remaining = in.count(); remaining > 0; remaining--) {
             String user = in.text();
             String key = in.text();
-            UserLimit limit = Check.present(UserLimit.of(key), "limit '%s' of a user", key);
+            UserLimit limit = Check.present(UserLimit.of(key), "Topology snapshot has unknown user limit '%s'", key);
             state.userLimits
                     .computeIfAbsent(user, name -> new EnumMap<>(UserLimit.class))
                     .put(limit, in.number());
@@ -337,7 +337,7 @@ final class TopologySnapshotCodec {
                 vhost,
                 name,
                 type,
-                Check.present(ExchangeRules.routing(type, arguments), "exchange type %s", type),
+                Check.present(ExchangeRules.routing(type, arguments), "Topology snapshot has unknown exchange type %s", type),
                 type.equals(ExchangeRules.DELAYED)
                         ? ExchangeRules.delayQueue(
                                 in.number(), (int) in.number(), vhost, name, durable)

@@ -244,7 +244,7 @@ final class VhostState {
     }
 
     private RoutedExchange requireExchange(String exchange) {
-        return Check.present(exchanges.get(exchange), "no exchange '%s'", exchange);
+        return Check.present(exchanges.get(exchange), "Exchange '%s' does not exist", exchange);
     }
 
     private PersistentMap<BindingView, Long> bindingsTo(BindingDestination destination) {
@@ -258,7 +258,7 @@ final class VhostState {
                 : new BindingTarget.ToQueue(
                         Check.present(
                                 queues.get(binding.destination()),
-                                "no queue '%s'",
+                                "Queue '%s' does not exist",
                                 binding.destination()));
     }
 

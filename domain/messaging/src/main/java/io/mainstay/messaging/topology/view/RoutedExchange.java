@@ -30,7 +30,7 @@ public record RoutedExchange(
 
     /// The same bindings where one leads to another moment of the same queue.
     public RoutedExchange retargeted(BindingView binding, BindingTarget before, BindingTarget after) {
-        long number = Check.present(bindings.get(binding), "no binding %s", binding);
+        long number = Check.present(bindings.get(binding), "Binding %s does not exist", binding);
         return new RoutedExchange(
                 view, routes.without(binding, before).with(binding, number, after), bindings);
     }

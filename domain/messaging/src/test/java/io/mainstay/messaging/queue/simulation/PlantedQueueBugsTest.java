@@ -82,7 +82,7 @@ class PlantedQueueBugsTest {
                                 };
                             }
                         },
-                "are both damaged"),
+                "are both corrupt"),
         /// Members take over the state of a snapshot without the files that it names.
         INDEX_LEFT_BEHIND(
                 3,
@@ -98,7 +98,7 @@ class PlantedQueueBugsTest {
                                 };
                             }
                         },
-                "are both damaged"),
+                "are both corrupt"),
         /// Retention takes messages that the bounds of the stream keep.
         TRUNCATED_TOO_FAR(
                 1,

@@ -23,7 +23,7 @@ class QueueSimulationTest {
 
     @Test
     void singleVoterLosesNoMessage() {
-        run("aLoneVoterLosesNoMessage", 2, 1);
+        run("singleVoterLosesNoMessage", 2, 1);
     }
 
     /// A message passes a dozen threads and connections, each of which takes up to a millisecond here, and two syncs. Whatever looked at something every ten

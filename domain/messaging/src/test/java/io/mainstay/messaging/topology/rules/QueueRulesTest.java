@@ -147,21 +147,21 @@ class QueueRulesTest {
     @Test
     void namesTablesAndPatternsHaveBounds() {
         String longName = "ä".repeat(128);
-        assertRejected(declare(longName), "a name or key has at most 255 bytes, not 256");
+        assertRejected(declare(longName), "name or key is too long: max 255 bytes, got 256");
         assertThat(TopologyChangeRules.validate(declare("ä".repeat(127)))).isNull();
-        assertRejected(declare(""), "a queue needs a name");
+        assertRejected(declare(""), "queue name must not be empty");
         assertRejected(
                 new Bind(VHOST, "e", "q", false, "k", table("a", "x".repeat(70_000))),
-                "arguments have at most 65,536 bytes, not 70,011");
+                "arguments are too large: max 65,536 bytes, got 70,011");
         assertRejected(
                 declare("q", table("x".repeat(300), 1)),
                 "arguments: a short string has 300 bytes, allowed: 255");
         assertRejected(
                 new PutPermission("u", VHOST, "(", ".*", ".*"),
-                "'(' is no regular expression: Unclosed group at 1");
+                "'(' is not a valid regular expression: Unclosed group at index 1");
         assertRejected(
                 new PutPermission("u", VHOST, ".*", ".*", "x".repeat(1025)),
-                "a regular expression has at most 1024 characters, not 1025");
+                "regular expression is too long: max 1024 characters, got 1025");
         assertThat(
                         TopologyChangeRules.validate(
                                 new PutTopicPermission("u", VHOST, "e", "^{username}", "{vhost}")))

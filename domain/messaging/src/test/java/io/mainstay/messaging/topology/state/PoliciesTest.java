@@ -246,7 +246,7 @@ class PoliciesTest {
         assertInvalid(policy("p", "", FieldTable.EMPTY), "no policy provided");
         assertInvalid(
                 policy("p", "(", table("expires", 1)),
-                "'(' is no regular expression: Unclosed group at 1");
+                "'(' is not a valid regular expression: Unclosed group at index 1");
         assertInvalid(
                 operator("p", table("dead-letter-exchange", "x")),
                 "[{<<\"dead-letter-exchange\">>,<<\"x\">>}] are not recognised policy settings");

@@ -43,7 +43,7 @@ public sealed interface ScheduledJobCommand {
         FormatLevel.requireSupported(level);
         FieldReader in = new FieldReader(bytes);
         long kind = in.number();
-        Check.that(kind >= 1 && kind <= 3, "no command about jobs is a %d", kind);
+        Check.that(kind >= 1 && kind <= 3, "Unknown job command type %d", kind);
         if (kind == 1) {
             return new Put(read(in));
         }

@@ -41,7 +41,7 @@ public final class ScheduledJobMachine extends TableMachine<ScheduledJob, Schedu
     private JobOutcome set(ScheduledJob job) {
         if (find(job.name()) == null && size() >= JobScheduler.MAX_JOBS) {
             return new JobOutcome.Rejected(
-                    false, "there are %d jobs, the most there may be".formatted(size()));
+                    false, "Cannot create the job: the limit of %d jobs is reached".formatted(size()));
         }
         put(job);
         return new JobOutcome.Done();

@@ -46,7 +46,7 @@ public sealed interface RowLockCommand {
         FormatLevel.requireSupported(level);
         FieldReader in = new FieldReader(bytes);
         long kind = in.number();
-        Check.that(kind == 1 || kind == 2, "no command about rows is a %d", kind);
+        Check.that(kind == 1 || kind == 2, "Unknown row lock command type %d", kind);
         String database = in.text();
         String gid = in.text();
         List<String> rows = new ArrayList<>();

@@ -49,7 +49,7 @@ public final class MessageTopicMachine extends TableMachine<MessageTopic, Messag
         if (topic == null) {
             if (size() == MessageTopics.MAX_TOPICS) {
                 return new Rejected(
-                        false, "there are %d topics, the most there may be".formatted(size()));
+                        false, "Cannot create the topic: the limit of %d topics is reached".formatted(size()));
             }
             put(new MessageTopic(name, 1, List.of(subscriber)));
             return new Done();
@@ -63,7 +63,7 @@ public final class MessageTopicMachine extends TableMachine<MessageTopic, Messag
         } else {
             return new Rejected(
                     false,
-                    "the topic %s has %d subscribers, the most there may be"
+                    "Cannot subscribe to topic %s: the limit of %d subscribers is reached"
                             .formatted(name, all.size()));
         }
         put(new MessageTopic(name, topic.version() + 1, all));

@@ -32,7 +32,7 @@ public final class MethodDecoder {
         if (id == 0) {
             throw new AmqpException(
                     ReplyCode.SYNTAX_ERROR,
-                    "a method frame has %s bytes, at least 4 are needed"
+                    "method frame too short: %s bytes, expected at least 4"
                             .formatted(payload.remaining()));
         }
         payload.position(payload.position() + 4);
@@ -259,7 +259,7 @@ public final class MethodDecoder {
         private ByteBuffer require(int bytes) throws FieldTableException {
             if (source.remaining() < bytes) {
                 throw new FieldTableException(
-                        "an argument needs %s bytes, %s are there"
+                        "truncated argument: expected %s bytes, %s remaining"
                                 .formatted(bytes, source.remaining()));
             }
             return source;

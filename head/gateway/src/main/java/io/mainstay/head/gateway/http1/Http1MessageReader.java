@@ -98,7 +98,7 @@ public final class Http1MessageReader {
                 case CHUNK_END -> {
                     if (readLine(in, 2)) {
                         if (partialLength != 2) {
-                            throw HttpHeadParser.badRequest("a chunk is longer than it says");
+                            throw HttpHeadParser.badRequest("Chunk is longer than its declared size");
                         }
                         partialLength = 0;
                         state = State.SIZE;
@@ -136,7 +136,7 @@ public final class Http1MessageReader {
         if (partialLength == 0 && (expectLineFeed || in.getByte(in.readerIndex()) == '\r')) {
             // One empty line before a request is a habit of old clients.
             if (expectLineFeed && in.getByte(in.readerIndex()) != '\n') {
-                throw HttpHeadParser.badRequest("a carriage return stands alone");
+                throw HttpHeadParser.badRequest("Bare CR before the start line");
             }
             in.skipBytes(1);
             expectLineFeed = !expectLineFeed;
@@ -145,7 +145,7 @@ public final class Http1MessageReader {
         int end = findHeadEnd(in);
         int length = end < 0 ? in.readableBytes() : end - in.readerIndex();
         if (partialLength + length > MAX_HEAD_BYTES) {
-            throw new BadMessageException(431, "the head has more than " + MAX_HEAD_BYTES + " bytes");
+            throw new BadMessageException(431, "Header section exceeds " + MAX_HEAD_BYTES + " bytes");
         }
         byte[] bytes =
                 partial == null
@@ -212,7 +212,7 @@ public final class Http1MessageReader {
         int lineFeed = in.indexOf(in.readerIndex(), in.writerIndex(), (byte) '\n');
         int length = (lineFeed < 0 ? in.writerIndex() : lineFeed + 1) - in.readerIndex();
         if (partialLength + length > maxBytes) {
-            throw HttpHeadParser.badRequest("a line between chunks is too long");
+            throw HttpHeadParser.badRequest("Line in a chunked body is too long");
         }
         byte[] old = partial == null ? new byte[0] : partial;
         byte[] bytes =
@@ -223,7 +223,7 @@ public final class Http1MessageReader {
         partial = bytes;
         partialLength += length;
         if (lineFeed >= 0 && (partialLength < 2 || bytes[partialLength - 2] != '\r')) {
-            throw HttpHeadParser.badRequest("a line ends with a line feed alone");
+            throw HttpHeadParser.badRequest("Line ends with a bare LF instead of CRLF");
         }
         return lineFeed >= 0;
     }
@@ -240,11 +240,11 @@ public final class Http1MessageReader {
         }
         // What follows a semicolon means nothing to anybody and is not passed on.
         if (line == null || position == 0 || (line[position] != '\r' && line[position] != ';')) {
-            throw HttpHeadParser.badRequest("the size of a chunk is no hexadecimal number");
+            throw HttpHeadParser.badRequest("Chunk size is not a hexadecimal number");
         }
         for (int i = position; i < partialLength - 2; i++) {
             if ((line[i] >= 0 && line[i] < ' ' && line[i] != '\t') || line[i] == 127) {
-                throw HttpHeadParser.badRequest("a control character stands behind the size of a chunk");
+                throw HttpHeadParser.badRequest("Chunk extension contains a control character");
             }
         }
         partialLength = 0;
@@ -268,7 +268,7 @@ public final class Http1MessageReader {
             HttpHeadParser parser = new HttpHeadParser(Arrays.copyOf(lines, partialLength), partialLength);
             parser.parseHeaders(0, false);
             if (parser.chunked || parser.length >= 0 || parser.hasHopByHopHeaders || parser.hostCount > 0) {
-                throw HttpHeadParser.badRequest("a field behind the body would change the message");
+                throw HttpHeadParser.badRequest("Trailers must not contain framing, Host or hop-by-hop headers");
             }
             trailers = parser.fields;
         }

@@ -46,13 +46,13 @@ final class HttpHeadParser {
             if ((b >= 0 && b < ' ' && b != '\t') || b == 127) {
                 throw badRequest(
                         b == '\n'
-                                ? "a line ends with a line feed alone"
+                                ? "Line ends with a bare LF instead of CRLF"
                                 : b == '\r'
-                                        ? "a carriage return stands within a line"
-                                        : "a control character stands in the head");
+                                        ? "Line contains a bare CR"
+                                        : "Start line or header contains a control character");
             }
         }
-        throw badRequest("the head ends within a line");
+        throw badRequest("Header section ends in the middle of a line");
     }
 
     /// @param from behind the first line
@@ -68,8 +68,8 @@ final class HttpHeadParser {
             if (colon == position || colon == lineEnd || bytes[colon] != ':') {
                 throw badRequest(
                         bytes[position] == ' ' || bytes[position] == '\t'
-                                ? "a field goes on in the next line"
-                                : "the name of a field has other characters than letters, digits and -");
+                                ? "Header value continues on the next line (line folding is not allowed)"
+                                : "Invalid header name (allowed: letters, digits and -, followed by a colon)");
             }
             int valueFrom = colon + 1;
             int valueTo = lineEnd;
@@ -81,17 +81,17 @@ final class HttpHeadParser {
             }
             int index = fields.size();
             if (index == MAX_HEADERS) {
-                throw new BadMessageException(431, "more than " + MAX_HEADERS + " fields");
+                throw new BadMessageException(431, "Message has more than " + MAX_HEADERS + " headers");
             }
             fields.addRange(position, colon, valueFrom, valueTo);
             inspectHeader(index, colon - position, isResponse);
             position = lineEnd + 2;
         }
         if (position + 2 != end) {
-            throw badRequest("the head does not end where it seems to");
+            throw badRequest("Header section does not end at its first empty line");
         }
         if (chunked && length >= 0) {
-            throw badRequest("the message tells its length in two ways");
+            throw badRequest("Message has both Content-Length and Transfer-Encoding");
         }
     }
 
@@ -135,9 +135,9 @@ final class HttpHeadParser {
                     if (chunked || !fields.value(index).equalsIgnoreCase("chunked")) {
                         throw new BadMessageException(
                                 isResponse ? 502 : 501,
-                                "the transfer encoding is '"
+                                "Unsupported Transfer-Encoding '"
                                         + fields.value(index)
-                                        + "', allowed: chunked, once");
+                                        + "' (allowed: chunked, once)");
                     }
                     chunked = true;
                     hasHopByHopHeaders = true;
@@ -158,10 +158,10 @@ final class HttpHeadParser {
             declared = declared * 10 + digit;
         }
         if (!valid) {
-            throw badRequest("the length is '" + text + "', allowed: digits");
+            throw badRequest("Invalid Content-Length '" + text + "' (allowed: digits)");
         }
         if (length >= 0 && (!isResponse || length != declared)) {
-            throw badRequest("the message tells its length twice");
+            throw badRequest("Message has more than one Content-Length");
         }
         length = declared;
     }
@@ -179,9 +179,9 @@ final class HttpHeadParser {
             // A quoted name would pass the check below and still be removed.
             if (!option.isBlank() && !HeaderFields.isValidName(option.strip())) {
                 throw badRequest(
-                        "the header Connection has '"
+                        "Invalid Connection option '"
                                 + option.strip()
-                                + "', allowed: header names");
+                                + "' (allowed: header names)");
             }
             switch (option.strip().toLowerCase(java.util.Locale.ROOT)) {
                 case "close" -> connectionClose = true;
@@ -197,9 +197,9 @@ final class HttpHeadParser {
                         "x-forwarded-host",
                         "x-forwarded-proto" ->
                         throw badRequest(
-                                "the header Connection names "
+                                "Connection header must not list "
                                         + option.strip()
-                                        + ", which is meant for the service");
+                                        + ", which is an end-to-end header");
                 default -> {
                     // Removed with the others.
                 }

@@ -36,27 +36,27 @@ public record RequestHead(
         }
         int target = lineEnd - " HTTP/1.1".length();
         if (method == 0 || bytes[method] != ' ' || target <= method + 1) {
-            throw HttpHeadParser.badRequest("the request line is not METHOD /path HTTP/1.1");
+            throw HttpHeadParser.badRequest("Malformed request line (expected: METHOD /path HTTP/1.1)");
         }
         String version = parser.text(target, lineEnd);
         boolean http11 = version.equals(" HTTP/1.1");
         if (!http11 && !version.equals(" HTTP/1.0")) {
             throw new BadMessageException(
                     version.startsWith(" HTTP/") ? 505 : 400,
-                    "the request line does not end with HTTP/1.1 or HTTP/1.0");
+                    "Request line must end with HTTP/1.1 or HTTP/1.0");
         }
         if (target - method > MAX_TARGET_BYTES) {
             throw new BadMessageException(
-                    414, "the address has more than " + MAX_TARGET_BYTES + " bytes");
+                    414, "Request target exceeds " + MAX_TARGET_BYTES + " bytes");
         }
         String name = method(parser, method);
         String address = parser.text(method + 1, target);
         parser.parseHeaders(lineEnd + 2, false);
         if (http11 ? parser.hostCount != 1 : parser.hostCount > 1) {
-            throw HttpHeadParser.badRequest("a request has one header Host, this one has " + parser.hostCount);
+            throw HttpHeadParser.badRequest("Request must have exactly one Host header, but has " + parser.hostCount);
         }
         if (parser.chunked && !http11) {
-            throw HttpHeadParser.badRequest("HTTP/1.0 has no chunks");
+            throw HttpHeadParser.badRequest("HTTP/1.0 does not support chunked transfer encoding");
         }
         return build(parser, name, toOriginForm(name, address, parser.fields), http11);
     }
@@ -68,22 +68,22 @@ public record RequestHead(
     public static RequestHead fromHttp2(String method, String target, HeaderFields fields, boolean endStream)
             throws BadMessageException {
         if (!HeaderFields.isValidName(method) || method.equals("CONNECT")) {
-            throw new BadMessageException(501, "the method " + method + " is not taken");
+            throw new BadMessageException(501, "Method " + method + " is not supported");
         }
         for (int i = 0; i < fields.size(); i++) {
             if (!HeaderFields.isValidName(fields.name(i)) || !HeaderFields.isValidValue(fields.value(i))) {
-                throw HttpHeadParser.badRequest("a field has characters that it may not have");
+                throw HttpHeadParser.badRequest("Header name or value contains invalid characters");
             }
         }
         if (fields.has("transfer-encoding") || fields.has("connection")) {
-            throw HttpHeadParser.badRequest("HTTP/2 has no field about a connection");
+            throw HttpHeadParser.badRequest("HTTP/2 request must not have a Connection or Transfer-Encoding header");
         }
         if (fields.all("host").size() != 1) {
-            throw HttpHeadParser.badRequest("a request names one host");
+            throw HttpHeadParser.badRequest("Request must specify exactly one host");
         }
         String path = target.startsWith("/") || target.equals("*") ? target : "";
         if (path.isEmpty()) {
-            throw HttpHeadParser.badRequest("the address of a request begins with /");
+            throw HttpHeadParser.badRequest("Request target must start with /");
         }
         int queryStart = path.indexOf('?');
         String query = queryStart < 0 ? null : path.substring(queryStart + 1);
@@ -92,7 +92,7 @@ public record RequestHead(
         checkHost(fields);
         String length = fields.first("content-length");
         if (length != null && !length.matches("\\d{1,18}")) {
-            throw HttpHeadParser.badRequest("the length is '" + length + "', allowed: digits");
+            throw HttpHeadParser.badRequest("Invalid Content-Length '" + length + "' (allowed: digits)");
         }
         long bytes = endStream ? 0 : length == null ? -1 : Long.parseLong(length);
         return new RequestHead(method, barePath, query, fields, bytes, true, true, false, true);
@@ -124,7 +124,7 @@ public record RequestHead(
         String method = parser.text(0, end);
         if (method.equals("CONNECT")) {
             throw new BadMessageException(
-                    501, "this gateway is no forward proxy: CONNECT is not taken");
+                    501, "CONNECT is not supported: this gateway is not a forward proxy");
         }
         return method;
     }
@@ -145,9 +145,9 @@ public record RequestHead(
                 String rest = target.substring(slash);
                 return rest.startsWith("/") ? rest : "/" + rest;
             }
-            throw HttpHeadParser.badRequest("the request names one host in its first line and another in Host");
+            throw HttpHeadParser.badRequest("Host in the request line differs from the Host header");
         }
-        throw HttpHeadParser.badRequest("the address of a request begins with /");
+        throw HttpHeadParser.badRequest("Request target must start with /");
     }
 
     private static void checkHost(HeaderFields fields) throws BadMessageException {
@@ -156,7 +156,7 @@ public record RequestHead(
             char c = host.charAt(i);
             boolean valid = c > ' ' && c < 127 && "/\\@?#,<>\"'`{}|^;&=".indexOf(c) < 0;
             if (!valid) {
-                throw HttpHeadParser.badRequest("the header Host is no name with a port");
+                throw HttpHeadParser.badRequest("Invalid Host header (expected: host or host:port)");
             }
         }
     }

@@ -11,23 +11,23 @@ public final class RequestTargetValidator {
         for (int i = 0; i < path.length(); i++) {
             char c = path.charAt(i);
             if (c <= ' ' || c == '\\' || c == '#' || c == 127) {
-                throw HttpHeadParser.badRequest("the path has a character that must be percent-encoded");
+                throw HttpHeadParser.badRequest("Path contains a character that must be percent-encoded");
             }
             if (c == '%') {
                 int value = decodePercent(path, i);
                 if (value <= 0) {
-                    throw HttpHeadParser.badRequest("the path has a % that does not encode a character");
+                    throw HttpHeadParser.badRequest("Path contains an invalid percent-encoding");
                 }
             }
         }
         String dots = findDotSegment(path);
         if (dots != null) {
-            throw HttpHeadParser.badRequest("the path has a segment '" + dots + "': send it resolved");
+            throw HttpHeadParser.badRequest("Path contains the dot segment '" + dots + "'; send a normalized path");
         }
         for (int i = 0; query != null && i < query.length(); i++) {
             char c = query.charAt(i);
             if (c <= ' ' || c == '#' || c == 127) {
-                throw HttpHeadParser.badRequest("the query has a character that must be percent-encoded");
+                throw HttpHeadParser.badRequest("Query contains a character that must be percent-encoded");
             }
         }
     }

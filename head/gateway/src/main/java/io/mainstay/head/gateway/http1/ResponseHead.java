@@ -28,7 +28,7 @@ public record ResponseHead(
             status = status * 10 + bytes[i] - '0';
         }
         if (!valid || status < 100 || (lineEnd > 12 && bytes[12] != ' ')) {
-            throw HttpHeadParser.badRequest("the answer does not begin as HTTP/1.1 200 does");
+            throw HttpHeadParser.badRequest("Malformed status line (expected, for example: HTTP/1.1 200)");
         }
         return status;
     }

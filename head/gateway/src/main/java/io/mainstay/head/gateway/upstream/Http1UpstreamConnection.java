@@ -49,7 +49,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter
     }
 
     public ChannelHandlerContext context() {
-        return io.mainstay.common.Check.present(context, "a connection without a channel");
+        return io.mainstay.common.Check.present(context, "connection has no channel");
     }
 
     boolean isActive() {
@@ -176,7 +176,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter
                 finish(!in.isReadable());
             }
         } catch (BadMessageException e) {
-            fail(new UpstreamFailure(Cause.BAD_RESPONSE, "sent what is not HTTP: " + e.getMessage()));
+            fail(new UpstreamFailure(Cause.BAD_RESPONSE, "sent an invalid HTTP response: " + e.getMessage()));
         } finally {
             in.release();
         }
@@ -268,14 +268,14 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter
                     new UpstreamFailure(
                             Cause.CLOSED,
                             responseStarted
-                                    ? "closed the connection within its answer"
-                                    : "closed the connection before it answered"));
+                                    ? "closed the connection in the middle of its response"
+                                    : "closed the connection before responding"));
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext from, Throwable cause) {
-        fail(new UpstreamFailure(Cause.CLOSED, "broke the connection: " + cause.getMessage()));
+        fail(new UpstreamFailure(Cause.CLOSED, "aborted the connection: " + cause.getMessage()));
     }
 
     private void fail(UpstreamFailure failure) {

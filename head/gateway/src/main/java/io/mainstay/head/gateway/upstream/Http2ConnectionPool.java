@@ -62,7 +62,7 @@ final class Http2ConnectionPool {
                                 listener.onFailure(
                                         new UpstreamFailure(
                                                 UpstreamFailure.Cause.CLOSED,
-                                                "takes no further request over HTTP/2"));
+                                                "accepts no more HTTP/2 streams"));
                             }
                         });
     }

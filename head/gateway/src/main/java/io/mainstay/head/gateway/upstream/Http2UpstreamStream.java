@@ -41,7 +41,7 @@ final class Http2UpstreamStream extends ChannelInboundHandlerAdapter implements 
     }
 
     private ChannelHandlerContext context() {
-        return io.mainstay.common.Check.present(context, "a stream without a channel");
+        return io.mainstay.common.Check.present(context, "stream has no channel");
     }
 
     @Override
@@ -130,7 +130,7 @@ final class Http2UpstreamStream extends ChannelInboundHandlerAdapter implements 
         CharSequence text = frame.headers().status();
         int status = text == null ? 0 : Integer.parseInt(text.toString());
         if (status < 100) {
-            fail(new UpstreamFailure(Cause.BAD_RESPONSE, "sent an answer without a status"));
+            fail(new UpstreamFailure(Cause.BAD_RESPONSE, "sent a response without a status"));
         } else if (status < 200) {
             listener.onInterim(new ResponseHead(status, fields, 0, true, false));
         } else {
@@ -185,12 +185,12 @@ final class Http2UpstreamStream extends ChannelInboundHandlerAdapter implements 
                 new UpstreamFailure(
                         Cause.CLOSED,
                         responseStarted
-                                ? "ended within its answer"
-                                : "ended the request before it answered"));
+                                ? "closed the stream in the middle of its response"
+                                : "closed the stream before responding"));
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext from, Throwable cause) {
-        fail(new UpstreamFailure(Cause.CLOSED, "broke the request off: " + cause.getMessage()));
+        fail(new UpstreamFailure(Cause.CLOSED, "aborted the stream: " + cause.getMessage()));
     }
 }

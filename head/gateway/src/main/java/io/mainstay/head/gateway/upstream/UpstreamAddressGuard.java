@@ -47,20 +47,20 @@ public final class UpstreamAddressGuard {
     /// @param configured whether an operator wrote the address down
     String rejectionReason(InetAddress address, int port, boolean configured) {
         if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
-            return "no server has the address " + address.getHostAddress();
+            return "no server can have the wildcard or multicast address " + address.getHostAddress();
         }
         if (address.isLinkLocalAddress()) {
             return address.getHostAddress() + " is a link-local address";
         }
         if (port == 0) {
-            return "no server has the port 0";
+            return "no server can listen on port 0";
         }
         Set<Integer> ports = ownEndpoints.get().stream().map(Endpoint::port).collect(Collectors.toSet());
         if (ports.contains(port) && isLocal.test(address)) {
-            return "port " + port + " is one of this node's own";
+            return "port " + port + " is one of this node's own ports";
         }
         if (address.isLoopbackAddress() && !configured && !loopbackOnly) {
-            return "a service that is registered at a loopback address is reached from its own machine only";
+            return "a service registered at a loopback address is reachable from its own machine only";
         }
         return "";
     }

@@ -176,7 +176,7 @@ public final class UpstreamConnectionPool {
                                         connectHandler.onFailure(
                                                 new UpstreamFailure(
                                                         Cause.UNKNOWN_HOST,
-                                                        "has a host name without an address"));
+                                                        "has a host name that cannot be resolved"));
                                     } else {
                                         connect(backend, found, 0, connectTimeoutMs, connectHandler);
                                     }
@@ -206,7 +206,7 @@ public final class UpstreamConnectionPool {
         InetAddress address = addresses.get(index);
         String rejection = shared.guard.rejectionReason(address, backend.port(), backend.isConfigured());
         if (!rejection.isEmpty()) {
-            connectHandler.onFailure(new UpstreamFailure(Cause.FORBIDDEN, "is no target of the gateway: " + rejection));
+            connectHandler.onFailure(new UpstreamFailure(Cause.FORBIDDEN, "is not an allowed gateway target: " + rejection));
             return;
         }
         SslContext tls;
@@ -216,7 +216,7 @@ public final class UpstreamConnectionPool {
             connectHandler.onFailure(
                     new UpstreamFailure(
                             Cause.TLS,
-                            "is not asked, since the gateway has no certificate for it: "
+                            "was not called: the gateway cannot load its TLS certificate: "
                                     + e.getMessage()));
             return;
         }
@@ -246,8 +246,8 @@ public final class UpstreamConnectionPool {
                                 timedOut
                                         ? new UpstreamFailure(
                                                 Cause.CONNECT_TIMEOUT,
-                                                "took no connection within " + connectTimeoutMs + " ms")
-                                        : new UpstreamFailure(Cause.REFUSED, "takes no connections"));
+                                                "did not accept a connection within " + connectTimeoutMs + " ms")
+                                        : new UpstreamFailure(Cause.REFUSED, "refused the connection or is unreachable"));
                     }
                 });
     }
@@ -288,7 +288,7 @@ public final class UpstreamConnectionPool {
                                 connectHandler.onFailure(
                                         new UpstreamFailure(
                                                 Cause.TLS,
-                                                "cannot be trusted over TLS: "
+                                                "failed the TLS handshake: "
                                                         + handshake.cause().getMessage()));
                             }
                         });

@@ -25,7 +25,7 @@ public final class JuteReader {
     private void require(int bytes) throws MalformedRecordException {
         if (in.readableBytes() < bytes) {
             throw new MalformedRecordException(
-                    "%d bytes are missing".formatted(bytes - in.readableBytes()));
+                    "the record is truncated by %d bytes".formatted(bytes - in.readableBytes()));
         }
     }
 
@@ -70,7 +70,7 @@ public final class JuteReader {
     private int readLength(int minElementBytes) throws MalformedRecordException {
         int length = readInt();
         if (length < -1 || length > in.readableBytes() / minElementBytes) {
-            throw new MalformedRecordException("a length of " + length);
+            throw new MalformedRecordException("invalid length " + length);
         }
         return length;
     }
