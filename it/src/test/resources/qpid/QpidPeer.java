@@ -4,7 +4,8 @@ import org.apache.qpid.server.model.SystemConfig;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// Apache Qpid Broker-J in memory, as QpidDifferentialTest starts it from its source: arguments are port, configuration and a folder to work in.
+/// An in-memory Apache Qpid Broker-J, which QpidDifferentialTest launches from this source file.
+/// The arguments are the port, the configuration file and a working directory.
 class QpidPeer {
 
     public static void main(String[] arguments) throws Exception {

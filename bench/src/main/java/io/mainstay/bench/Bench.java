@@ -15,7 +15,8 @@ import picocli.CommandLine.Command;
 
 import java.util.Optional;
 
-/// Measures this machine: what Mainstay needs beside what it could not do without, and beside the peer, in turn in one run.
+/// Entry point of `./mainstay bench`. Each subcommand compares Mainstay with a peer product or with
+/// a lower bound, alternately within one run on this machine.
 @Command(
         name = "mainstay bench",
         description =

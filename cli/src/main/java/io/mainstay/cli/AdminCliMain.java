@@ -15,8 +15,9 @@ import io.mainstay.cli.user.UserCli;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// The commands on a running node as a program of their own: it needs three jars in place of seventy, so that a command
-/// answers at once. The launcher `bin/mainstay` gives it the commands that it knows, and all others to the whole program.
+/// Entry point for the commands that call a running node. It loads three jars instead of seventy,
+/// so a command starts quickly. The launcher `bin/mainstay` runs it for these commands, and the
+/// server's entry point for all others.
 public final class AdminCliMain {
 
     private AdminCliMain() {}
@@ -25,7 +26,8 @@ public final class AdminCliMain {
         System.exit(commandLine(arguments).execute(arguments));
     }
 
-    /// The command that `arguments` call; all of them without arguments, and for completion.
+    /// Builds a command line with only the command that `arguments` name. Registers all commands if
+    /// there are no arguments, and for completion.
     public static CommandLine commandLine(String... arguments) {
         CommandLine root = new CommandLine(CommandSpec.create().name("mainstay"));
         boolean all = arguments.length == 0 || arguments[0].equals("complete-names");

@@ -19,15 +19,16 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
-/// The admin API of one node over HTTP. Every failure is a [CliException] with the exit code that belongs to it.
+/// HTTP client for the admin API of one node. Every failure is a [CliException] with the matching
+/// exit code.
 public final class AdminClient {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
-    /// Until a long answer begins.
+    /// Max wait for the start of a streamed response.
     private static final Duration STREAM_START_TIMEOUT = Duration.ofMinutes(2);
 
-    /// Servers close connections that nobody uses; one that was used just now is there.
+    /// Servers close idle connections, so only a recently used one is reused.
     private static final long MAX_IDLE_NANOS = 1_000_000_000L;
 
     private final URI server;
@@ -35,14 +36,14 @@ public final class AdminClient {
     private final @Nullable SSLContext sslContext;
     private final Duration timeout;
 
-    /// The connection of the last call, if another can have it.
+    /// The connection of the last request, if it can be reused.
     private final AtomicReference<@Nullable IdleConnection> idle = new AtomicReference<>();
 
     private record IdleConnection(AdminHttpConnection connection, long sinceNanos) {}
 
-    /// @param authorization value of the header, or null for none
-    /// @param sslContext who vouches for an https node; null for those that the JDK trusts
-    /// @param timeout for one answer
+    /// @param authorization the `Authorization` header value, or null for none
+    /// @param sslContext the trusted CAs for an https node; null for the JDK's defaults
+    /// @param timeout max wait for one response
     public AdminClient(
             URI server,
             @Nullable String authorization,
@@ -54,13 +55,13 @@ public final class AdminClient {
         this.timeout = timeout;
     }
 
-    /// With TLS the handshake counts, which a JVM that was just started does slowly.
+    /// TLS gets the full timeout, because the handshake is slow in a cold JVM.
     private static Duration connectTimeout(URI server, Duration timeout) {
         boolean tls = "https".equals(server.getScheme());
         return tls || timeout.compareTo(CONNECT_TIMEOUT) < 0 ? timeout : CONNECT_TIMEOUT;
     }
 
-    /// A name as one segment of a path.
+    /// URL-encodes a name as one path segment.
     public static String encodeSegment(String name) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
@@ -73,7 +74,7 @@ public final class AdminClient {
         return call("PUT", path, body);
     }
 
-    /// As [#put], but what is there already is not changed: that ends with [ExitCode#CONFLICT].
+    /// Like [#put], but fails with [ExitCode#CONFLICT] if the resource already exists.
     public @Nullable Object create(String path, @Nullable Object body) {
         return call("PUT", path, body, "If-None-Match", "*");
     }
@@ -82,7 +83,7 @@ public final class AdminClient {
         return call("POST", path, body);
     }
 
-    /// A file as it is.
+    /// Posts the bytes of a file unchanged.
     public @Nullable Object postBytes(String path, byte[] file) {
         return call("POST", path, file);
     }
@@ -112,7 +113,7 @@ public final class AdminClient {
         return response.isBlank() ? null : CliJson.parse(response);
     }
 
-    /// A long answer, whose bytes the caller reads and closes.
+    /// Opens a streamed response body. The caller reads and closes it.
     public InputStream stream(String path) {
         return open(path, List.of(), STREAM_START_TIMEOUT);
     }
@@ -130,7 +131,8 @@ public final class AdminClient {
         return pending.response.body();
     }
 
-    /// Calls `event` with the data of each server-sent event until it returns false or the node ends the stream.
+    /// Calls `event` with the data of each server-sent event, until it returns false or the node
+    /// closes the stream.
     public void streamEvents(String path, Predicate<String> event) {
         InputStream body = open(path, List.of("Accept", "text/event-stream"), timeout);
         try (BufferedReader lines =
@@ -152,7 +154,7 @@ public final class AdminClient {
         }
     }
 
-    /// An answer whose body is still to be read, and where it comes from.
+    /// A response whose body is still unread, and its connection.
     private final class PendingResponse {
 
         private final AdminHttpConnection connection;
@@ -163,7 +165,7 @@ public final class AdminClient {
             this.response = response;
         }
 
-        /// All of the body; the connection is for the next call then.
+        /// Reads the whole body, then keeps the connection for the next request if it is reusable.
         private String readBody() {
             try {
                 String text = new String(response.body().readAllBytes(), StandardCharsets.UTF_8);
@@ -286,7 +288,7 @@ public final class AdminClient {
                 }
             }
         } catch (CliException notJson) {
-            // The status alone then says what there is to say.
+            // The body is not JSON, so only the status can be reported.
             return server + " responded with status " + status + " and an unreadable body";
         }
         return server + " responded with status " + status;

@@ -13,7 +13,8 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/// A command on a running node. The sub-class asks and shows; options, form of the output and failures are here.
+/// Base class for commands that call a running node. Provides the connection options, the output
+/// format and confirmation prompts; the subclass sends the requests and prints the result.
 public abstract class AdminCommand implements Callable<Integer>, CompletionSource {
 
     @Mixin private ServerOptions server = new ServerOptions();
@@ -38,7 +39,7 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
 
     @Spec private @Nullable CommandSpec spec;
 
-    /// How results are printed.
+    /// The value of `--output`.
     public enum OutputFormat {
         TABLE,
         JSON;
@@ -64,7 +65,7 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         return mixin != null && mixin.userObject() instanceof ListOptions listing ? listing : null;
     }
 
-    /// Which node is asked, and who asks.
+    /// Returns the options that select the node and the credentials.
     protected final ServerOptions server() {
         return server;
     }
@@ -78,20 +79,21 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         return names == null || server.wouldPromptForPassword() ? List.of() : names.list(server.client(), prefix);
     }
 
-    /// The part of the node that the command is about, as a query: `?vhost=orders`.
+    /// Returns the query string that scopes name completion, such as `?vhost=orders`.
     protected String scopeQuery() {
         return "?";
     }
 
-    /// The path below which its names are, where one label has several meanings.
+    /// Returns the API path that lists the candidates for an `ID` parameter, whose meaning depends
+    /// on the command.
     protected String idsPath() {
         return "";
     }
 
-    /// Does the work and returns the exit code.
+    /// Runs the command and returns the exit code.
     protected abstract int run(AdminClient client);
 
-    /// The password of `name` if that is who asks.
+    /// Returns the password of `name` if the command authenticates as that user, otherwise null.
     protected final @Nullable String ownPassword(String name) {
         return server.ownPassword(name);
     }
@@ -120,7 +122,7 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         return injected.commandLine();
     }
 
-    /// Prints `response` as JSON, or what `table` makes of it.
+    /// Prints `response` as JSON with `-o json`, otherwise the table that `table` supplies.
     protected final void show(@Nullable Object response, java.util.function.Supplier<TextTable> table) {
         if (quiet) {
             return;
@@ -135,14 +137,14 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         if (listing != null && rows.size() > listing.limit()) {
             int omitted = rows.size() - listing.limit();
             rows.truncate(listing.limit()).print(out());
-            // Not among the rows, which a program may read.
+            // Goes to stderr, because a script may parse the rows.
             err().println("and " + omitted + " more");
         } else {
             rows.print(out());
         }
     }
 
-    /// Says what has been done: a sentence, or the node's answer with `-o json`.
+    /// Prints the result of a change: the message, or the node's response with `-o json`.
     protected final void printResult(@Nullable Object response, String message) {
         if (quiet) {
             return;
@@ -151,10 +153,10 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         out().flush();
     }
 
-    /// Says what a command brings about; asks on a terminal whether to go on, and goes on in a
-    /// script.
+    /// Warns about a side effect of the command. Prompts for confirmation on a terminal; in a
+    /// script, prints the warning and continues.
     ///
-    /// @param warning empty: there is nothing to say
+    /// @param warning empty if there is nothing to warn about
     protected final void warnOrConfirm(boolean yes, String warning) {
         if (warning.isEmpty()) {
             return;
@@ -167,7 +169,7 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         }
     }
 
-    /// Asks on a terminal; elsewhere `--yes` is needed.
+    /// Prompts for confirmation on a terminal. Without a terminal, `--yes` is required.
     protected final void confirm(boolean yes, String prompt) {
         if (yes) {
             return;

@@ -17,11 +17,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/// One connection to a node, with as much HTTP/1.1 as the admin API needs: the JDK's own client takes longer to start than most
-/// commands take to run.
+/// A minimal HTTP/1.1 connection to the admin API. The JDK's HTTP client takes longer to start than
+/// most commands take to run.
 final class AdminHttpConnection {
 
-    /// What a socket takes without anybody who reads at the other end, at least.
+    /// A write up to this size does not block, even if the peer is not reading.
     private static final int MIN_SEND_BUFFER_BYTES = 32 * 1024;
 
     private static final int MAX_LINE = 64 * 1024;
@@ -35,12 +35,12 @@ final class AdminHttpConnection {
         this.in = new BufferedInputStream(socket.getInputStream(), 16 * 1024);
     }
 
-    /// @param sslContext who vouches for an https node; null for those that the JDK trusts
-    /// @param timeout for the connection, and for each answer of a TLS handshake
+    /// @param sslContext the trusted CAs for an https node; null for the JDK's defaults
+    /// @param timeout for the connect, and for each read of the TLS handshake
     static AdminHttpConnection open(URI server, @Nullable SSLContext sslContext, Duration timeout)
             throws IOException {
         boolean tls = "https".equals(server.getScheme());
-        // An IPv6 address stands in brackets, which Java takes as they are.
+        // An IPv6 address keeps its brackets, which Java accepts.
         String host = server.getHost();
         int port = server.getPort() >= 0 ? server.getPort() : tls ? 443 : 80;
         Socket socket = new Socket();
@@ -61,7 +61,7 @@ final class AdminHttpConnection {
         SSLSocket socket =
                 (SSLSocket) context.getSocketFactory().createSocket(plain, host, port, true);
         SSLParameters parameters = socket.getSSLParameters();
-        // Without it any certificate would do that somebody vouches for.
+        // Verify the host name. Otherwise any certificate from a trusted CA would be accepted.
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         socket.setSSLParameters(parameters);
         socket.setSoTimeout((int) timeout.toMillis());
@@ -77,11 +77,11 @@ final class AdminHttpConnection {
         }
     }
 
-    /// Sends a request and returns when the head of its answer is here.
+    /// Sends a request and returns once the response headers have arrived.
     ///
-    /// @param head the request's lines with the empty one at their end
-    /// @param timeout for the answer to begin, and after that for each part of it
-    /// @throws SocketTimeoutException if it did not come in time
+    /// @param head the request line and headers, including the final empty line
+    /// @param timeout for the start of the response, and then for each read
+    /// @throws SocketTimeoutException if the timeout expires
     HttpResponse exchange(String head, byte[] body, Duration timeout) throws IOException {
         socket.setSoTimeout((int) timeout.toMillis());
         send(head.getBytes(StandardCharsets.ISO_8859_1), body, timeout);
@@ -105,7 +105,8 @@ final class AdminHttpConnection {
             if (socket.isClosed()) {
                 throw new SocketTimeoutException("the node is not reading the request");
             }
-            // Who refuses a request need not read all of it: the answer may be here.
+            // A server may reject a request without reading all of it, so a response may already be
+            // waiting.
             try {
                 in.mark(1);
                 if (in.read() < 0) {
@@ -127,9 +128,9 @@ final class AdminHttpConnection {
             Thread.sleep(timeout);
             socket.close();
         } catch (InterruptedException sent) {
-            // All is well.
+            // The request was sent in time.
         } catch (IOException closed) {
-            // Then it is closed.
+            // The socket is closed anyway.
         }
     }
 
@@ -167,7 +168,7 @@ final class AdminHttpConnection {
         throw new IOException("the response has too many headers");
     }
 
-    /// The next line without its end.
+    /// Returns the next line without its terminator.
     String readLine() throws IOException {
         StringBuilder line = new StringBuilder();
         for (int c = in.read(); c != '\n'; c = in.read()) {
@@ -183,7 +184,7 @@ final class AdminHttpConnection {
         return line.substring(0, end > 0 && line.charAt(end - 1) == '\r' ? end - 1 : end);
     }
 
-    /// For an answer that goes on as long as there is something to tell.
+    /// Disables the read timeout, because a streamed response may be idle for any length of time.
     void disableReadTimeout() throws IOException {
         socket.setSoTimeout(0);
     }
@@ -192,16 +193,16 @@ final class AdminHttpConnection {
         return in;
     }
 
-    /// Ends what waits for an answer, too.
+    /// Also unblocks a thread that waits for a response.
     void close() {
         try {
             socket.close();
         } catch (IOException e) {
-            // Nobody needs it any more.
+            // The connection is no longer needed.
         }
     }
 
-    /// @param body to be read to its end before the next request
-    /// @param keepAlive whether there may be a next one
+    /// @param body must be read to its end before the next request
+    /// @param keepAlive whether the connection may carry another request
     record HttpResponse(int status, AdminResponseBody body, boolean keepAlive) {}
 }

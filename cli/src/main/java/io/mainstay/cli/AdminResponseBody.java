@@ -4,7 +4,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// The body of one HTTP answer: of a known length, in chunks, or until the connection ends.
+/// The body of one HTTP response: fixed-length, chunked, or delimited by the close of the
+/// connection.
 final class AdminResponseBody extends InputStream {
 
     private static final long UNTIL_CLOSE = Long.MAX_VALUE;
@@ -12,7 +13,7 @@ final class AdminResponseBody extends InputStream {
     private final AdminHttpConnection connection;
     private final boolean chunked;
 
-    /// Bytes of the body, or of the present chunk, that are not read yet.
+    /// Unread bytes of the body, or of the current chunk.
     private long remaining;
 
     private boolean ended;
@@ -36,7 +37,7 @@ final class AdminResponseBody extends InputStream {
         return new AdminResponseBody(connection, false, UNTIL_CLOSE);
     }
 
-    /// Whether all of it was read, and the connection can take another request.
+    /// Whether the body was read completely and the connection can carry another request.
     boolean isConnectionReusable() {
         return ended && remaining != UNTIL_CLOSE;
     }
@@ -79,12 +80,12 @@ final class AdminResponseBody extends InputStream {
         if (remaining == 0) {
             ended = true;
             while (!connection.readLine().isEmpty()) {
-                // Trailers say nothing that a command needs.
+                // No command needs trailers.
             }
         }
     }
 
-    /// The line break behind a chunk's bytes is no part of them.
+    /// Consumes the line break that follows a chunk's data.
     private void endChunk() throws IOException {
         if (chunked && remaining == 0 && !connection.readLine().isEmpty()) {
             throw new IOException("a response chunk is longer than its declared size");
@@ -103,7 +104,7 @@ final class AdminResponseBody extends InputStream {
         throw new IOException("the response has an invalid length or status '" + digits + "'");
     }
 
-    /// Nothing more is expected from a connection that brings this.
+    /// Closes the connection too: it is not reused after a streamed response.
     @Override
     public void close() {
         connection.close();

@@ -18,7 +18,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/// Runs the usual commands on a node that is made for it, and has it serve clients, so that the JVM can keep what both load and do. Belongs to the build: it is not in the help.
+/// Runs common commands and client traffic against a temporary node, so that the JVM can record the
+/// AOT caches of the CLI and the server. Used by the build and hidden from the help.
 @Command(name = "rehearse", hidden = true, description = "Runs common commands once to train the AOT cache.")
 final class AotTrainingRun implements Callable<Integer> {
 
@@ -73,7 +74,7 @@ final class AotTrainingRun implements Callable<Integer> {
         run("complete-names", "mainstay queue show --server " + server + " o");
         run("queue", "delete", "orders", "--yes", "--server", server);
         run("version");
-        // Nobody listens there.
+        // Exercise the connection failure path: nothing listens on this port.
         run("status", "--server", "http://127.0.0.1:1");
         return ExitCode.OK;
     }

@@ -29,7 +29,8 @@ import java.util.Set;
 
 /// `mainstay backup`
 ///
-/// The file gets its name when all of it is checked and on the disk, so whatever bears the name is a whole backup.
+/// The file is renamed to its final name only after it is verified and synced, so a file with that
+/// name is always a complete backup.
 @Command(
         name = "backup",
         description =
@@ -114,7 +115,7 @@ public final class BackupCommand extends AdminCommand {
 
     private record Download(BackupHeader head, long bytes) {}
 
-    /// Writes what comes, checks it meanwhile, and returns when it is on the disk.
+    /// Writes the response to a file while verifying it. The file is durable on return.
     private Download download(InputStream response, Path to) throws IOException {
         try (FileChannel file = FileChannel.open(to, Set.of(StandardOpenOption.WRITE))) {
             OutputStream copy = Channels.newOutputStream(file);
@@ -159,7 +160,7 @@ public final class BackupCommand extends AdminCommand {
                                 (download.bytes + 999) / 1000));
     }
 
-    /// Hands on what is read.
+    /// Copies every byte that is read to an output stream.
     private static final class TeeInputStream extends InputStream {
 
         private final InputStream from;
@@ -186,7 +187,7 @@ public final class BackupCommand extends AdminCommand {
         }
     }
 
-    /// Without it a power failure may take the backup's name, and so the backup.
+    /// Makes the rename durable. Otherwise a power failure could lose the backup.
     private static void syncDirectory(@Nullable Path directory) throws IOException {
         if (directory != null && Files.isReadable(directory)) {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {

@@ -5,26 +5,27 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/// What this program was built from.
+/// The version and commit of this build.
 ///
-/// @param version as `0.2.0`: of the release, or of the next one for what was built from later commits
-/// @param commit its first seven hexadecimal digits, `+` behind them if files were changed since; `unknown` for sources without git
+/// @param version such as `0.2.0`; a build between releases has the version of the next release
+/// @param commit the first seven hex digits, followed by `+` if there were uncommitted changes;
+///     `unknown` if built outside git
 public record BuildInfo(String version, String commit) {
 
     private static final BuildInfo CURRENT = read();
 
-    /// Of the classes that run.
+    /// Returns the build info of the running classes.
     public static BuildInfo current() {
         return CURRENT;
     }
 
-    /// For people, as `0.2.0 (aff6185)`.
+    /// Formats as `0.2.0 (aff6185)`.
     @Override
     public String toString() {
         return version + " (" + commit + ")";
     }
 
-    /// The file is written by the build, beside this class.
+    /// The build writes the properties file next to this class.
     private static BuildInfo read() {
         Properties properties = new Properties();
         try (InputStream file = BuildInfo.class.getResourceAsStream("build.properties")) {

@@ -14,7 +14,7 @@ import java.util.Collection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/// Trust in the certificates of one PEM file and in nobody else.
+/// Creates an `SSLContext` that trusts only the certificates in one PEM file.
 final class CaTrustLoader {
 
     private CaTrustLoader() {}

@@ -27,25 +27,25 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
-/// Writes the classes of a jar again in the format of Java 17 where theirs is older than that of Java 6. The JVM keeps such old classes in no
-/// cache: it would read and verify picocli's at each command, which takes a third of its time. Belongs to the build, which
-/// calls it before it makes the caches.
+/// Rewrites the pre-Java 6 classes of a jar in the Java 17 class file format. The JVM does not put
+/// such old classes in its AOT cache. It would load and verify picocli's classes for every command,
+/// which takes a third of the run time. The build calls this before it creates the caches.
 final class ClassVersionUpgrader {
 
-    /// Licences ask for such a word.
+    /// Licenses require a notice of modification.
     private static final String CHANGE_NOTICE =
             "The Mainstay build converted the classes of this jar to the Java 17 class file format. Nothing else was changed.\n";
 
     private ClassVersionUpgrader() {}
 
-    /// @param jars to be replaced
+    /// @param jars the jars to rewrite in place
     public static void main(String[] jars) throws IOException {
         for (String jar : jars) {
             rewrite(Path.of(jar));
         }
     }
 
-    /// The time of the file stays, since a cache holds for that one only.
+    /// Preserves the jar's modification time, because an AOT cache is valid only for that time.
     static void rewrite(Path jar) throws IOException {
         FileTime time = Files.getLastModifiedTime(jar);
         Map<ZipEntry, byte[]> entries = read(jar);
@@ -115,7 +115,8 @@ final class ClassVersionUpgrader {
                         builder.with(element);
                     }
                 };
-        // Code that is only copied would be without the frames that the newer format wants.
+        // Transform the method bodies: copied code would lack the stack map frames that the newer
+        // format requires.
         return format.transformClass(
                 format.parse(old),
                 version.andThen(ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL)));

@@ -6,12 +6,12 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 import java.io.PrintWriter;
 
-/// What all commands have in common: how errors look and which code they end with.
+/// Prints errors and maps them to exit codes, in the same way for all commands.
 public final class CliErrorHandlers {
 
     private CliErrorHandlers() {}
 
-    /// Sets the handlers of `root` and all its sub-commands.
+    /// Installs the handlers on `root` and all its subcommands.
     public static CommandLine install(CommandLine root) {
         root.setCaseInsensitiveEnumValuesAllowed(true);
         root.setUsageHelpAutoWidth(true);
@@ -28,7 +28,7 @@ public final class CliErrorHandlers {
     private static int onUsageError(ParameterException failure) {
         CommandLine command = failure.getCommandLine();
         PrintWriter err = command.getErr();
-        // picocli says the word twice.
+        // picocli repeats the word "option" in some messages.
         String message = String.valueOf(failure.getMessage());
         err.println("mainstay: " + message.replace("option option", "option"));
         UnmatchedArgumentException.printSuggestions(failure, err);

@@ -1,6 +1,7 @@
 package io.mainstay.cli;
 
-/// Ends a command with a sentence for a person and an exit code for a script.
+/// Fails a command with an error message and an exit code. The message is printed after `mainstay:
+/// `, so it starts in lower case.
 public final class CliException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

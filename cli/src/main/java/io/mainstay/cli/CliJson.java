@@ -16,8 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// JSON as maps in their order, lists, texts, numbers, booleans and null: enough for a table, and no mapper to load.
-/// Depth and sizes are bounded by the parser's own limits.
+/// Reads and writes JSON as ordered maps, lists, strings, numbers, booleans and null, without
+/// loading an object mapper. The parser's own limits bound depth and sizes.
 public final class CliJson {
 
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -29,7 +29,7 @@ public final class CliJson {
         return parse(text, "the response is not JSON: is this the admin API of a Mainstay node?");
     }
 
-    /// @param errorMessage what is said if `text` is not one JSON value
+    /// @param errorMessage the exception message if `text` is not one JSON value
     public static @Nullable Object parse(String text, String errorMessage) {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             parser.nextToken();
@@ -39,7 +39,7 @@ public final class CliJson {
         }
     }
 
-    /// A file: UTF-8, UTF-16 or UTF-32, with a byte order mark or without.
+    /// Parses a file in UTF-8, UTF-16 or UTF-32, with or without a byte order mark.
     ///
     /// @throws JacksonException if it is not JSON
     static @Nullable Object parse(byte[] file) {
@@ -75,7 +75,7 @@ public final class CliJson {
         return token == JsonToken.VALUE_STRING ? parser.getString() : null;
     }
 
-    /// On one line.
+    /// Serializes `value` on one line.
     public static String write(@Nullable Object value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
@@ -111,12 +111,12 @@ public final class CliJson {
         }
     }
 
-    /// The member `name` of an object; null if it is absent or `value` is none.
+    /// Returns the member `name`; null if it is absent or `value` is not an object.
     public static @Nullable Object member(@Nullable Object value, String name) {
         return value instanceof Map<?, ?> object ? object.get(name) : null;
     }
 
-    /// What stands below a path of names joined by dots.
+    /// Returns the value at a dot-separated path of member names.
     public static @Nullable Object at(@Nullable Object value, String path) {
         Object at = value;
         for (String name : path.split("\\.")) {
@@ -125,7 +125,7 @@ public final class CliJson {
         return at;
     }
 
-    /// `value` as a list: itself, or its member `name`, or nothing.
+    /// Returns `value` if it is a list, else its list member `name`, else an empty list.
     public static List<?> list(@Nullable Object value, String name) {
         Object array = value instanceof List<?> ? value : member(value, name);
         return array instanceof List<?> entries ? entries : List.of();

@@ -6,21 +6,21 @@ import picocli.CommandLine;
 
 import java.util.function.Supplier;
 
-/// Puts commands below the program: all of them, or for one call only the command that is called, since reading the options
-/// of all takes longer than most commands run.
+/// Registers subcommands on the root command: either all, or only the invoked one. Introspecting
+/// the options of all commands takes longer than most commands run.
 public final class CommandTree {
 
     private final CommandLine root;
     private final @Nullable String invoked;
 
-    /// @param invoked name of the only command that is made; null for all
+    /// @param invoked the name of the only command to create; null for all
     public CommandTree(CommandLine root, @Nullable String invoked) {
         this.root = root;
         this.invoked = invoked;
     }
 
-    /// @param name the one in the annotation of `command`
-    /// @param command gives the command, or a command line of it with more below
+    /// @param name must match the name in the annotation of `command`
+    /// @param command supplies the command, or a `CommandLine` with further subcommands
     public CommandTree add(String name, Supplier<Object> command) {
         if (invoked == null || invoked.equals(name)) {
             root.addSubcommand(name, command.get());
@@ -28,7 +28,7 @@ public final class CommandTree {
         return this;
     }
 
-    /// Whether there is no command of the name that was called.
+    /// Whether no command matched the invoked name.
     public boolean isEmpty() {
         return root.getSubcommands().isEmpty();
     }

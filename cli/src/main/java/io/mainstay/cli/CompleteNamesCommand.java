@@ -16,11 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// `mainstay complete-names LINE`, for completion scripts: the names with which a line may go on. What is missing for that (a node, a password) is no error, there are no
-/// names then.
+/// `mainstay complete-names LINE`: prints the completion candidates for a partial command line. If
+/// the node is unreachable or a password is missing, it prints nothing and does not fail.
 ///
-/// People who may declare queues choose their names, so a name comes with a backslash before whatever a shell would act on, and not at all if it would not stay on
-/// its line.
+/// Names are untrusted, because any user who may declare a queue chooses them. Shell metacharacters
+/// are therefore escaped with a backslash, and names with control characters are omitted.
 @Command(
         name = "complete-names",
         hidden = true,
@@ -57,7 +57,7 @@ public final class CompleteNamesCommand implements Runnable {
         if (words.isEmpty()) {
             return List.of();
         }
-        // The program itself.
+        // Drop the program name.
         words.removeFirst();
         CommandLine command = program;
         command.getCommandSpec().parser().collectErrors(true);
@@ -79,7 +79,8 @@ public final class CompleteNamesCommand implements Runnable {
         }
     }
 
-    /// What stands next: an option's name without its dashes, or the label of a parameter; `null` if no more is taken. Gives the command the options that are there.
+    /// Returns the label of the next argument: an option name without dashes, or a parameter label;
+    /// `null` if the command takes no more. Also parses the options typed so far into the command.
     private static @Nullable String nextLabel(
             CommandLine program, CommandLine command, List<String> words) {
         CommandSpec spec = command.getCommandSpec();
@@ -99,7 +100,7 @@ public final class CompleteNamesCommand implements Runnable {
     }
 
     private static List<String> candidates(List<String> names, String word) {
-        // Shells begin a new word behind a colon.
+        // Shells start a new word after a colon.
         int colon = word.lastIndexOf(':') + 1;
         return names.stream()
                 .filter(name -> name.regionMatches(true, 0, word, 0, word.length()))

@@ -5,16 +5,16 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Where the admin API lists names of one kind.
+/// The admin API endpoint that lists the completion candidates of one kind.
 ///
-/// @param path with its query
-/// @param nameField of an item that is the name
+/// @param path the path, including its query
+/// @param nameField the JSON field of an item that holds its name
 record CompletionEndpoint(String path, String nameField) {
 
     static @Nullable CompletionEndpoint of(String label, AdminCommand command) {
         String scope = command.scopeQuery();
         return switch (label) {
-            // A message that goes by the default exchange has the queue's name as its key.
+            // The default exchange uses the queue name as the routing key.
             case "QUEUE", "TARGET", "DESTINATION", "KEY" ->
                     new CompletionEndpoint("/messaging/queues" + scope, "name");
             case "EXCHANGE" -> new CompletionEndpoint("/messaging/exchanges" + scope, "name");

@@ -2,10 +2,10 @@ package io.mainstay.cli;
 
 import java.util.List;
 
-/// A command whose parameters are names that somebody knows.
+/// A command that supplies shell completion candidates for its parameters.
 public interface CompletionSource {
 
-    /// @param label the label of a parameter, or an option's name: `QUEUE`, `VHOST`
-    /// @param prefix its beginning, as typed; names that begin otherwise may be left out
+    /// @param label the label of a parameter, or the name of an option: `QUEUE`, `VHOST`
+    /// @param prefix the text typed so far; names with another prefix may be omitted
     List<String> completions(String label, String prefix);
 }

@@ -4,30 +4,31 @@ package io.mainstay.cli;
 public final class ExitCode {
     public static final int OK = 0;
 
-    /// A check failed, the node is not healthy, or it answered with an error of its own.
+    /// A check failed, the node is unhealthy, or it responded with a server error.
     public static final int FAILED = 1;
 
-    /// The command line or a value in it is wrong.
+    /// The command line or one of its values is invalid.
     public static final int USAGE = 2;
 
     public static final int CANNOT_CONNECT = 3;
 
-    /// Credentials are missing, wrong, or not enough.
+    /// Credentials are missing, wrong, or lack a permission.
     public static final int AUTH = 4;
 
     public static final int NOT_FOUND = 5;
 
-    /// Something is there already, or in the way: a newer registration, a port, another node.
+    /// The resource already exists, or conflicts with a newer registration, a port in use or
+    /// another node.
     public static final int CONFLICT = 6;
 
     public static final int TIMEOUT = 7;
 
-    /// SIGINT; the JVM itself ends with it.
+    /// SIGINT. The JVM itself exits with this code.
     public static final int INTERRUPTED = 130;
 
     private ExitCode() {}
 
-    /// The code for an HTTP status that is no success.
+    /// Returns the exit code for an HTTP error status.
     public static int ofStatus(int status) {
         return switch (status) {
             case 401, 403 -> AUTH;

@@ -4,13 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// Whether a node is well, from its overview. A node that does not say so itself is judged by its raft groups.
+/// The health of a node, parsed from its overview. For a node that reports no health state, it is
+/// derived from the raft group roles.
 ///
 /// @param state `HEALTHY`, `DEGRADED` or `NOT_SERVING`
 record HealthSummary(String state, List<Problem> problems) {
 
-    /// @param problem what is wrong and why
-    /// @param advice what to do
+    /// @param problem the symptom and its cause
+    /// @param advice the remedy
     record Problem(String problem, String advice) {}
 
     static HealthSummary of(@Nullable Object overview) {

@@ -9,16 +9,16 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// A JSON object that somebody gives to a command as a file or by a pipe.
+/// Reads a JSON object from a file or from standard input.
 public final class JsonFileReader {
 
-    /// In the place of a file's name.
+    /// The file name that means standard input.
     private static final String STANDARD_INPUT = "-";
 
     private JsonFileReader() {}
 
-    /// @param file `-` means `in`
-    /// @param hint what to give, for whoever gave something else
+    /// @param file `-` reads from `in`
+    /// @param hint describes the expected input in the error message
     public static Object read(Path file, InputStream in, String hint) {
         boolean piped = file.toString().equals(STANDARD_INPUT);
         String name = piped ? "standard input" : file.toString();

@@ -8,12 +8,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What commands that list have in common: how many rows, and whether to look again and again. A command has it as a mixin named [#NAME].
+/// The options `--limit`, `--watch` and `--every` of list commands. A command declares them as a
+/// mixin named [#NAME].
 public final class ListOptions {
 
     static final String NAME = "listing";
 
-    /// Begins at the top and clears what is below.
+    /// Moves the cursor to the top and clears the screen.
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[J";
 
     @Option(
@@ -49,7 +50,7 @@ public final class ListOptions {
         return limit == null ? Integer.MAX_VALUE : limit;
     }
 
-    /// An answer with as many `items` as are wanted.
+    /// Returns the response with at most `--limit` entries in `items`.
     @Nullable Object truncate(@Nullable Object response) {
         List<?> items = CliJson.list(response, "items");
         if (items.size() <= limit() || !(response instanceof Map<?, ?> object)) {
@@ -60,7 +61,8 @@ public final class ListOptions {
         return truncated;
     }
 
-    /// Until the program is ended. A node that is away for a while is asked again.
+    /// Reruns the command until the process is stopped. After the first success, keeps polling
+    /// while the node is unreachable.
     int watch(AdminCommand command, AdminClient client) {
         boolean succeededOnce = false;
         while (true) {

@@ -1,6 +1,6 @@
 package io.mainstay.cli;
 
-/// Waiting between two looks at a node.
+/// Sleeps between two polls of a node.
 public final class PollDelay {
 
     private PollDelay() {}

@@ -3,14 +3,14 @@ package io.mainstay.cli;
 import java.time.Duration;
 import java.util.Locale;
 
-/// Numbers as people read them. JSON output keeps the exact ones.
+/// Formats sizes, durations and counts for display. JSON output keeps the exact values.
 public final class QuantityFormatter {
 
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
 
     private QuantityFormatter() {}
 
-    /// `130194648` is `124 MiB`.
+    /// Formats `130194648` as `124 MiB`.
     static String bytes(long bytes) {
         double value = bytes;
         int unit = 0;
@@ -22,7 +22,7 @@ public final class QuantityFormatter {
         return String.format(Locale.ROOT, digits, value) + " " + UNITS[unit];
     }
 
-    /// `93784000` is `1 d 2 h`: the two largest units that are not zero in front.
+    /// Formats `93784000` as `1 d 2 h`: the largest non-zero unit and the next one.
     public static String millis(long ms) {
         Duration time = Duration.ofMillis(ms);
         if (time.toDays() > 0) {
@@ -39,7 +39,7 @@ public final class QuantityFormatter {
                 : ms >= 1_000 ? String.format(Locale.ROOT, "%.1f s", ms / 1e3) : ms + " ms";
     }
 
-    /// `1234567` is `1,234,567`.
+    /// Formats `1234567` as `1,234,567`.
     static String count(long count) {
         return String.format(Locale.ROOT, "%,d", count);
     }

@@ -5,12 +5,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// How one node is reached.
+/// The address and credentials of one node.
 ///
 /// @param url its admin address
-/// @param token for the admin API; `null` for none
-/// @param user who is asked for a password where there is no token; `null` for nobody
-/// @param ca a PEM file with the CA of an https node; `null`: those of the JDK
+/// @param token the admin API token, or `null`
+/// @param user the user to authenticate as if there is no token, or `null`
+/// @param ca a PEM file with the CA of an https node; `null` for the JDK's defaults
 public record SavedServer(
         String url, @Nullable String token, @Nullable String user, @Nullable String ca) {
 

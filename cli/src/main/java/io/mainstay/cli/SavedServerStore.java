@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Servers that the user has given names, in one file of their configuration folder. Tokens are in it, so nobody else may read it.
+/// Stores the user's named servers in one file in the user's configuration directory. The file
+/// contains tokens, so only its owner may read it.
 ///
 /// ```
 /// {"default": "prod", "servers": {"prod": {"url": "https://10.0.0.5:8700", "token": "..."}}}
@@ -35,7 +36,7 @@ public final class SavedServerStore {
         this.file = file;
     }
 
-    /// Of the user who runs this program.
+    /// Loads the saved servers of the current OS user.
     public static SavedServerStore load() {
         return load(
                 configDirectory(System.getenv(), System.getProperty("user.home"))
@@ -43,7 +44,8 @@ public final class SavedServerStore {
                         .resolve("servers.json"));
     }
 
-    /// The user's folder for configuration, as other programs find it. Java's own word for the home folder passes over `HOME`.
+    /// Resolves the XDG configuration directory. Reads `HOME` itself, because Java's `user.home`
+    /// ignores it.
     static Path configDirectory(Map<String, String> environment, String systemHome) {
         String directory = environment.getOrDefault("XDG_CONFIG_HOME", "");
         String home = environment.getOrDefault("HOME", "");
@@ -52,7 +54,7 @@ public final class SavedServerStore {
                 : Path.of(directory);
     }
 
-    /// An absent file holds none.
+    /// A missing file gives an empty store.
     static SavedServerStore load(Path file) {
         SavedServerStore saved = new SavedServerStore(file);
         if (!Files.exists(file)) {
@@ -100,12 +102,12 @@ public final class SavedServerStore {
         return new TreeMap<>(servers);
     }
 
-    /// The name of the one that is meant where none is named; `null` if there is none.
+    /// Returns the name of the default server, or `null` if there is none.
     public @Nullable String defaultName() {
         return defaultName;
     }
 
-    /// What a name stands for: one that was saved, or `null`. Without a name the usual one.
+    /// Returns the server saved under `name`, or `null`. An empty name selects the default server.
     @Nullable SavedServer find(String name) {
         String wanted = name.isEmpty() ? defaultName : name;
         return wanted == null ? null : servers.get(wanted);
@@ -116,7 +118,7 @@ public final class SavedServerStore {
         write();
     }
 
-    /// @throws CliException if there is none of that name
+    /// @throws CliException if no server has that name
     public void remove(String name) {
         if (servers.remove(name) == null) {
             throw notFound(name);
@@ -127,8 +129,8 @@ public final class SavedServerStore {
         write();
     }
 
-    /// @param name `null`: none, so that this machine's node is meant again
-    /// @throws CliException if there is none of that name
+    /// @param name the new default server; `null` to default to the local node again
+    /// @throws CliException if no server has that name
     public void use(@Nullable String name) {
         if (name != null && !servers.containsKey(name)) {
             throw notFound(name);
@@ -147,7 +149,7 @@ public final class SavedServerStore {
                                 : "; available: " + String.join(", ", servers.keySet())));
     }
 
-    /// The file is replaced as a whole, and is never readable by others, not even for a moment.
+    /// Replaces the file atomically. It is never readable by other users, even briefly.
     private void write() {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         if (defaultName != null) {

@@ -11,7 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 
-/// Which node, and who asks. A password is never an argument, as others can read those.
+/// The options that select a node and the credentials. A password is never an argument, because
+/// other users of the machine can read arguments.
 public final class ServerOptions {
 
     private static final String DEFAULT_URL = "http://127.0.0.1:8700";
@@ -44,7 +45,7 @@ public final class ServerOptions {
 
     private @Nullable String password;
 
-    /// Whose password it is.
+    /// The user that `password` belongs to.
     private @Nullable String passwordOwner;
 
     @Option(
@@ -76,7 +77,7 @@ public final class ServerOptions {
                 Duration.ofSeconds(timeoutSeconds));
     }
 
-    /// What was given here goes before what was saved; a saved token goes to its own server only.
+    /// Explicit options override saved values. A saved token is sent only to its own server.
     private SavedServer resolve() {
         String given = server == null ? "" : server.strip();
         SavedServer saved = given.contains("://") ? null : SavedServerStore.load().find(given);
@@ -95,7 +96,7 @@ public final class ServerOptions {
         return value != null && !value.isBlank();
     }
 
-    /// Whether a password would be asked for.
+    /// Whether creating a client would prompt for a password.
     boolean wouldPromptForPassword() {
         SavedServer resolved = resolve();
         return !isGiven(resolved.token())
@@ -103,7 +104,7 @@ public final class ServerOptions {
                 && System.getenv("MAINSTAY_PASSWORD") == null;
     }
 
-    /// What these options say, to be kept under a name.
+    /// Returns these options in the form that `mainstay server save` stores.
     public SavedServer toSave() {
         SavedServer resolved = resolve();
         String file = resolved.ca();
@@ -114,7 +115,7 @@ public final class ServerOptions {
                 isGiven(file) ? Path.of(file).toAbsolutePath().toString() : null);
     }
 
-    /// The password that was given or typed for `name`, if that is who asks; otherwise null.
+    /// Returns the supplied password if the command authenticates as `name`, otherwise null.
     public @Nullable String ownPassword(String name) {
         return name.equals(passwordOwner) ? password : null;
     }

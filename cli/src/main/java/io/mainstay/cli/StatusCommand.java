@@ -40,7 +40,7 @@ public final class StatusCommand extends AdminCommand {
             description = "Shows metrics and events for this period, up to one day: 90s, 30min, 3h.")
     private String since = "";
 
-    /// What a node says of a port that asks for no credentials.
+    /// The value that a node reports for a listener that requires no credentials.
     private static final String OPEN_ACCESS = "everybody on this machine";
 
     private static final List<Unit> UNITS =
@@ -72,7 +72,8 @@ public final class StatusCommand extends AdminCommand {
         return check && !health.isHealthy() || !health.isServing() ? ExitCode.FAILED : ExitCode.OK;
     }
 
-    /// Whether the output may be for a script of the time before the verdict, which looks for its line among the figures.
+    /// Whether a script may be reading the output. Scripts search the metrics table, so it is
+    /// printed for them even without `--all`.
     private boolean isScriptOutput() {
         return !check && since.isEmpty() && !TerminalInfo.isInteractive();
     }
@@ -108,7 +109,7 @@ public final class StatusCommand extends AdminCommand {
         out.flush();
     }
 
-    /// A node that has users tells them only.
+    /// A node that has users reports messaging stats only to authenticated callers.
     static String messagingSummary(@Nullable Object overview) {
         return CliJson.member(overview, "messaging") == null
                 ? "queue stats require authentication, pass --user or --token"
@@ -122,7 +123,7 @@ public final class StatusCommand extends AdminCommand {
                                 pluralize(number(overview, "messaging.connections"), "connection"));
     }
 
-    /// The ports where nobody is asked who he is, in a sentence; empty if there are none.
+    /// Describes the listeners that require no authentication; empty if there are none.
     static String openPorts(@Nullable Object overview) {
         if (!(CliJson.member(overview, "access") instanceof Map<?, ?> access)) {
             return "";
@@ -180,7 +181,8 @@ public final class StatusCommand extends AdminCommand {
         to.row(name, QuantityFormatter.count(number));
     }
 
-    /// How many raft groups are well, and each that is not.
+    /// Adds a row with the raft group counts, and one for each group in which this node is neither
+    /// leader nor follower.
     private static void addGroupRows(TextTable to, List<?> groups) {
         long led = groups.stream().filter(group -> "LEADER".equals(role(group))).count();
         to.row("raft groups", groups.size() + ", led here: " + led);
@@ -195,6 +197,6 @@ public final class StatusCommand extends AdminCommand {
         return CliJson.member(group, "role");
     }
 
-    /// @param suffix of a field's name that says its unit
+    /// @param suffix the ending of a field name that identifies its unit
     private record Unit(String suffix, LongFunction<String> text) {}
 }

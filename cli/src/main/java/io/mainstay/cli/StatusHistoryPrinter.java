@@ -11,7 +11,8 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What a node remembers, as text: a line for each stretch of the time, and the events.
+/// Prints the history for `mainstay status --since`: a row of metrics per time interval, then the
+/// events.
 final class StatusHistoryPrinter {
 
     private static final long DAY_MS = 86_400_000;
@@ -21,9 +22,9 @@ final class StatusHistoryPrinter {
 
     private StatusHistoryPrinter() {}
 
-    /// A span of time as people write it, in milliseconds.
+    /// Parses a duration such as `30min` into milliseconds.
     ///
-    /// @throws CliException if it is none, or longer than a node remembers
+    /// @throws CliException if it is invalid, or longer than the history that a node retains
     static long parseDurationMs(String text) {
         Matcher matcher = DURATION.matcher(text.strip().toLowerCase(Locale.ROOT));
         long ms = 0;
@@ -119,7 +120,7 @@ final class StatusHistoryPrinter {
         return max(history, name, from, to, 1);
     }
 
-    /// @param sign -1 finds the least, which comes out negative
+    /// @param sign -1 returns the negated minimum
     private static double max(@Nullable Object history, String name, int from, int to, int sign) {
         return column(history, name, from, to).stream()
                 .filter(Number.class::isInstance)

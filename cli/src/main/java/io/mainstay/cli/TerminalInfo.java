@@ -2,7 +2,7 @@ package io.mainstay.cli;
 
 import java.io.Console;
 
-/// Whether somebody looks: both input and output are a terminal.
+/// Detects an interactive terminal: both standard input and standard output are a TTY.
 public final class TerminalInfo {
 
     private TerminalInfo() {}
@@ -12,7 +12,8 @@ public final class TerminalInfo {
         return console != null && console.isTerminal();
     }
 
-    /// Characters of a line, as the launcher found them; without end if nobody looks or it is not known.
+    /// Returns the terminal width that the launcher detected; unlimited if it is unknown or there
+    /// is no terminal.
     static int columns() {
         int columns = Integer.getInteger("mainstay.columns", 0);
         return columns > 0 && isInteractive() ? columns : Integer.MAX_VALUE;

@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/// Rows under headings, as wide as their content. Control characters of strangers never reach the terminal.
+/// A text table with columns sized to their content. Control characters in untrusted values never
+/// reach the terminal.
 public final class TextTable {
 
-    /// On a terminal a longer cell loses its middle: names that differ do so at either end, as a rule. In a pipe everything is whole.
+    /// On a terminal, longer cells are abbreviated in the middle, because names usually differ at
+    /// the start or the end. Piped output is never abbreviated.
     private static final int MAX_CELL_CHARS = 120;
 
     private final List<String> titles;
@@ -26,7 +28,7 @@ public final class TextTable {
         this.titles = List.of(titles);
     }
 
-    /// One value per title; null is shown as `-`.
+    /// Adds a row with one value per title. Null is shown as `-`.
     public TextTable row(@Nullable Object... cells) {
         List<String> row = new ArrayList<>();
         for (Object cell : cells) {
@@ -36,7 +38,8 @@ public final class TextTable {
         return this;
     }
 
-    /// Every leaf of an answer as a row of name and value, so that what a newer node says is shown, too.
+    /// Adds a name and value row for every leaf of a response, so that fields from a newer node are
+    /// shown too.
     public TextTable addFlattened(String name, @Nullable Object value) {
         if (value instanceof Map<?, ?> object && !object.isEmpty()) {
             object.forEach(
@@ -54,7 +57,7 @@ public final class TextTable {
         return rows.size();
     }
 
-    /// The first rows.
+    /// Keeps only the first rows.
     TextTable truncate(int maxRows) {
         if (rows.size() > maxRows) {
             rows.subList(maxRows, rows.size()).clear();
@@ -62,13 +65,14 @@ public final class TextTable {
         return this;
     }
 
-    /// Whole, as into a pipe.
+    /// Prints without abbreviating or wrapping, as for a pipe.
     void print(PrintWriter out, boolean colour) {
         print(out, colour, false, Integer.MAX_VALUE);
     }
 
-    /// @param columns of the terminal: if the widest row has more, the first cell of each stands alone, and the others below it with their titles. Of two
-    /// columns the second may go on in the next line instead
+    /// @param columns the terminal width. If the widest row exceeds it, each row is stacked: its
+    ///     first cell on one line, the other cells with their titles below. In a table of two
+    ///     columns, the second may wrap instead
     void print(PrintWriter out, boolean colour, boolean abbreviate, int columns) {
         if (abbreviate) {
             rows.replaceAll(row -> row.stream().map(TextTable::abbreviate).toList());
@@ -97,9 +101,9 @@ public final class TextTable {
         out.flush();
     }
 
-    /// What is not there is left out.
+    /// Omits empty cells.
     private void printStacked(PrintWriter out, boolean colour, int columns, List<String> row) {
-        // Not by picocli's marks: a name may have them in it.
+        // Use raw ANSI codes, because a name may contain picocli's markup.
         out.println(colour ? "\u001b[1m" + row.getFirst() + "\u001b[0m" : row.getFirst());
         StringBuilder line = new StringBuilder();
         for (int i = 1; i < row.size(); i++) {
@@ -133,7 +137,7 @@ public final class TextTable {
                 : cell.substring(0, half) + "..." + cell.substring(cell.length() - half);
     }
 
-    /// A value as one printable line.
+    /// Formats a value as one printable line.
     public static String text(@Nullable Object value) {
         String text =
                 switch (value) {
@@ -149,7 +153,7 @@ public final class TextTable {
         return text.isEmpty() ? "-" : sanitize(text);
     }
 
-    /// A sentence of the node's as one printable line.
+    /// Formats a message from the node as one printable line.
     public static String printableMessage(@Nullable Object value) {
         return sanitize(String.valueOf(value));
     }
@@ -169,7 +173,7 @@ public final class TextTable {
         return safe.toString();
     }
 
-    /// Also refuses what turns the direction of text or hides in it.
+    /// Also rejects bidirectional overrides and invisible characters.
     private static boolean isPrintable(int codePoint) {
         return switch (Character.getType(codePoint)) {
             case Character.CONTROL,

@@ -5,7 +5,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/// Points in time in the zone of who reads them.
+/// Formats timestamps in the local time zone.
 public final class TimestampFormatter {
 
     private static final DateTimeFormatter FORMAT =
@@ -13,9 +13,9 @@ public final class TimestampFormatter {
 
     private TimestampFormatter() {}
 
-    /// `2026-03-01 14:05:09`
+    /// Formats as `2026-03-01 14:05:09`.
     ///
-    /// @param unixMs milliseconds since 1970
+    /// @param unixMs milliseconds since the epoch
     public static String format(long unixMs) {
         return FORMAT.format(Instant.ofEpochMilli(unixMs).atZone(ZoneId.systemDefault()));
     }

@@ -31,7 +31,7 @@ public final class VersionCommand implements Runnable {
         }
     }
 
-    /// What `mainstay --version` prints, too.
+    /// Returns the line that `mainstay --version` also prints.
     public static String versionLine() {
         return "mainstay "
                 + BuildInfo.current()
@@ -43,7 +43,7 @@ public final class VersionCommand implements Runnable {
                 + System.getProperty("os.arch");
     }
 
-    /// The version alone, as `0.2.0`.
+    /// Returns only the version, such as `0.2.0`.
     public static String version() {
         return BuildInfo.current().version();
     }

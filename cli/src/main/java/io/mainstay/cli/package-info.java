@@ -1,7 +1,8 @@
-/// The commands that talk to a running node through its admin API, and what they share: options, tables, exit codes.
+/// CLI commands that call the admin API of a running node, and their shared options, tables and
+/// exit codes. A class named `...CliErrorHandlers` only groups subcommands.
 ///
-/// Knows nothing of the server. Kept lean, as a JVM starts for each command: no object mapper, no HTTP library. Start with
-/// [io.mainstay.cli.AdminClient].
+/// Does not depend on the server. Each command starts a JVM, so this module uses no object mapper
+/// and no HTTP library. Start with [io.mainstay.cli.AdminClient].
 @NullMarked
 package io.mainstay.cli;
 

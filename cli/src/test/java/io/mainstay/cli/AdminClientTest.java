@@ -23,10 +23,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 
-/// What servers may answer over HTTP/1.1, byte by byte. Commands against a whole server are in [ExitCodeTest].
+/// Tests the client against raw HTTP/1.1 responses. [ExitCodeTest] runs commands against a full
+/// HTTP server.
 class AdminClientTest {
 
-    /// What the server writes to each request, one after the other.
+    /// The raw responses, one per request.
     private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
 
     private final BlockingQueue<String> requestHeads = new LinkedBlockingQueue<>();
@@ -59,12 +60,12 @@ class AdminClientTest {
                     open = !response.contains("close");
                 }
             } catch (IOException | InterruptedException ended) {
-                // The next connection.
+                // Accept the next connection.
             }
         }
     }
 
-    /// Bodies are left where they are: no test needs them.
+    /// Does not read request bodies: no test needs them.
     private static String readRequestHead(InputStream in) throws IOException {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
@@ -103,7 +104,7 @@ class AdminClientTest {
         assertThat(client.get("/5")).isEqualTo(Map.of("a", 4));
 
         assertThat(requestHeads.poll()).startsWith("GET /api/v1/%C3%A9?c=d HTTP/1.1\r\nHost: 127.0.0.1:");
-        // One connection is enough until the server closes it.
+        // The client reuses a connection until the server closes it.
         assertThat(connections).hasSize(2);
     }
 
@@ -125,7 +126,7 @@ class AdminClientTest {
                 .isEqualTo(ExitCode.CANNOT_CONNECT);
     }
 
-    /// Larger than what the two sockets hold.
+    /// The request is larger than both socket buffers.
     @Test
     void serverMayRejectARequestWithoutReadingIt() {
         responses.add(

@@ -16,7 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 
-/// The library that all commands are made with, as the build changes it.
+/// Checks that picocli still loads and verifies after the build upgrades its class files.
 class ClassVersionUpgraderTest {
 
     @Test

@@ -26,7 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Every command against a real HTTP server: what it asks, what it prints, how it ends.
+/// Runs commands against a real HTTP server and checks their requests, output and exit codes.
 class ExitCodeTest {
 
     private final StringWriter out = new StringWriter();
@@ -183,7 +183,7 @@ class ExitCodeTest {
                     """)
     void commandsSendTheExpectedRequests(String command, String request) {
         assertThat(runAgainstServer(command)).as(err.toString()).isZero();
-        // Who adds a user is told first whom that turns away.
+        // `user add` first checks which clients would be rejected.
         requests.removeIf(call -> call.equals("GET /api/v1/access"));
         assertThat(requests).containsExactly(request);
     }
@@ -290,7 +290,7 @@ class ExitCodeTest {
                 "data: {\"kind\":\"ADDED\",\"atMs\":1767225600000,\"instance\":{\"service\":\"ORDER\",\"instanceId\":\"o-1\",\"status\":\"UP\",\"host\":\"h\",\"port\":80}}\n\n";
 
         assertThat(runAgainstServer("registry watch --count 1")).isZero();
-        // In whatever zone the test runs.
+        // The pattern matches in any time zone.
         assertThat(out.toString())
                 .matches(
                         "(2025|2026)-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d ADDED ORDER o-1 UP h:80\n");

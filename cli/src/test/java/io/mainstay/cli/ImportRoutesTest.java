@@ -22,7 +22,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// `mainstay route import` names profiles, and stops where a profile's own file would be left out.
+/// `mainstay route import` sends the active profiles, and fails if it would miss a profile-specific
+/// file.
 class ImportRoutesTest {
 
     @TempDir Path directory;

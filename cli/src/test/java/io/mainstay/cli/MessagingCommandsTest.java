@@ -32,7 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
-/// What the commands on messaging ask of the admin API, and what they print.
+/// Checks the admin API requests and the output of the messaging commands.
 class MessagingCommandsTest {
 
     @Command(name = "mainstay")
@@ -44,7 +44,7 @@ class MessagingCommandsTest {
     private HttpServer server;
     private String defaultResponse = "{}";
 
-    /// Taken before `answer`, one for each call.
+    /// One per request; used before `defaultResponse`.
     private final Queue<String> responses = new ArrayDeque<>();
 
     @BeforeEach
@@ -191,7 +191,7 @@ class MessagingCommandsTest {
                                 + head
                                 + "\"payload\":\"two\",");
 
-        // What a look printed goes on its way again, with what it has beside its body.
+        // The output of `peek` is published again with its headers and properties.
         Path seen =
                 Files.writeString(
                         directory.resolve("seen.json"),
@@ -340,7 +340,7 @@ class MessagingCommandsTest {
                 .isEqualTo(ExitCode.USAGE);
     }
 
-    /// As Windows and its shells save it, and as a pipe brings it.
+    /// Covers the encodings that Windows and its shells write, from a file and from a pipe.
     @Test
     void definitionsAreReadInEveryJsonEncoding(@TempDir Path directory) throws IOException {
         defaultResponse = "{\"items\":1,\"leftOut\":[],\"refused\":[]}";

@@ -24,7 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
-/// `mainstay cluster move-copies` asks for a plan, has it done and waits for its end, also while the node that it asks starts anew.
+/// `mainstay cluster move-copies` fetches a plan, starts the move and waits for it to complete,
+/// even while the contacted node restarts.
 class MoveReplicasCommandTest {
 
     private static final String PLAN =
@@ -37,7 +38,7 @@ class MoveReplicasCommandTest {
     private final StringWriter err = new StringWriter();
     private final List<String> requests = new ArrayList<>();
 
-    /// One for each call; empty: the connection ends without an answer.
+    /// One per request. An empty string closes the connection without a response.
     private final Queue<String> responses = new ArrayDeque<>();
 
     private HttpServer server;

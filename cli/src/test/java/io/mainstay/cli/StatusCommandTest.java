@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
-/// What `mainstay status` makes of a node's answers.
+/// Checks how `mainstay status` interprets a node's responses.
 class StatusCommandTest {
 
     @Test

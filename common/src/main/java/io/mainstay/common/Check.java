@@ -2,10 +2,11 @@ package io.mainstay.common;
 
 import org.jspecify.annotations.Nullable;
 
-/// Assumptions that hold unless the program itself is wrong; always on.
+/// Checks invariants that only a bug can break. Always enabled.
 ///
-/// A failed check is never caught by the code around it: in a raft group it fences the group. What a
-/// stranger sent, or a disk or peer did, is not an assumption and is answered, not checked here.
+/// The surrounding code never catches a failed check; in a raft group it fences the group. Input
+/// from untrusted clients, and the behavior of disks and peers, are not invariants. Handle those as
+/// errors instead.
 public final class Check {
 
     private Check() {}
@@ -22,7 +23,7 @@ public final class Check {
         }
     }
 
-    /// The value, which is there unless the program is wrong.
+    /// Returns `value`, which only a bug can make null.
     public static <T> T present(@Nullable T value, String format, Object... values) {
         if (value == null) {
             throw new InvariantViolation(String.format(format, values));
@@ -30,7 +31,7 @@ public final class Check {
         return value;
     }
 
-    /// The program is wrong: something that cannot be has happened.
+    /// Signals a bug: an invariant does not hold.
     public static final class InvariantViolation extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

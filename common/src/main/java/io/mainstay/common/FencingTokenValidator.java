@@ -1,12 +1,14 @@
 package io.mainstay.common;
 
-/// Whether somebody who writes still has the lock under which it does. Offered by the part of the node that keeps locks, asked by those that take writes.
+/// Checks a writer's fencing token: whether it still holds the lock under which it writes. Provided
+/// by the component that manages locks, and used by those that accept writes.
 @FunctionalInterface
 public interface FencingTokenValidator {
 
-    /// Of a node without locks: nobody has one.
+    /// The validator of a node without locks. It rejects every token.
     FencingTokenValidator NONE = (lock, token) -> false;
 
-    /// Whether the lock is held with that token, as far as this node knows. Any thread, never blocks.
+    /// Whether the lock is held with this token, as far as this node knows. Callable on any thread;
+    /// never blocks.
     boolean isHeld(String lock, long token);
 }

@@ -5,13 +5,14 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// Reads what [FieldWriter] wrote. A length is believed only as far as there are bytes; bytes that cannot be read are a broken assumption, because we wrote them.
+/// Reads the output of [FieldWriter]. Lengths are validated against the remaining bytes. Malformed
+/// input fails a [Check], because Mainstay wrote it.
 public class FieldReader {
 
-    /// For subclasses that read what tells its own end.
+    /// Exposed to subclasses that read self-delimiting fields.
     protected final ByteBuffer buffer;
 
-    /// @param buffer read from its position on
+    /// @param buffer read from its current position
     public FieldReader(ByteBuffer buffer) {
         this.buffer = buffer;
     }
@@ -33,9 +34,9 @@ public class FieldReader {
         throw new Check.InvariantViolation("varint is longer than ten bytes");
     }
 
-    /// How many things follow.
+    /// Reads the number of elements that follow.
     ///
-    /// @param minBytesEach what the smallest of them takes
+    /// @param minBytesEach the min encoded size of an element
     public int count(int minBytesEach) {
         long count = number();
         Check.that(

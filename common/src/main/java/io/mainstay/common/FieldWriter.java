@@ -5,15 +5,18 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// Writes the fields of commands and snapshots, for [FieldReader]: integers as LEB128 (unsigned, 1 to 10 bytes; a negative one takes ten), text as length and UTF-8,
-/// bytes as length and bytes. A domain with fields of its own writes them in a subclass.
+/// Writes the fields of commands and snapshots, for [FieldReader].
+///
+/// Integers are unsigned LEB128 varints of 1 to 10 bytes; a negative one takes ten. Strings (in
+/// UTF-8) and byte arrays are prefixed with their length. A domain writes its own field types in a
+/// subclass.
 public class FieldWriter {
 
     private static final int MAX_VARINT_BYTES = 10;
 
     private ByteBuffer buffer;
 
-    /// @param expectedBytes what is right spares copies
+    /// @param expectedBytes the initial capacity; a good estimate avoids copying
     public FieldWriter(int expectedBytes) {
         buffer = ByteBuffer.allocate(Math.max(MAX_VARINT_BYTES, expectedBytes));
     }
@@ -44,14 +47,14 @@ public class FieldWriter {
         return raw(value);
     }
 
-    /// Bytes that may be absent: the length is written one higher.
+    /// Writes a nullable byte array: 0 for null, otherwise the length plus one and the bytes.
     public FieldWriter bytesOrNull(byte @Nullable [] value) {
         return value == null ? number(0) : presentBytes(value, 0, value.length);
     }
 
-    /// As [#bytesOrNull], of a part of an array.
+    /// Writes a range of an array in the format of [#bytesOrNull].
     ///
-    /// @param from index of the first byte
+    /// @param from the index of the first byte
     public FieldWriter presentBytes(byte[] value, int from, int length) {
         number(length + 1L);
         ensureCapacity(length);
@@ -59,26 +62,26 @@ public class FieldWriter {
         return this;
     }
 
-    /// Bytes that tell their own end.
+    /// Writes self-delimiting bytes, without a length prefix.
     protected final FieldWriter raw(byte[] value) {
         ensureCapacity(value.length);
         buffer.put(value);
         return this;
     }
 
-    /// Bytes since the beginning or the last [#take].
+    /// Returns the bytes written since creation or the last [#take].
     public int bytesWritten() {
         return buffer.position();
     }
 
-    /// What was written, and starts anew.
+    /// Returns the written bytes and continues with an empty buffer.
     public ByteBuffer take() {
         ByteBuffer written = buffer.flip();
         buffer = ByteBuffer.allocate(written.capacity());
         return written;
     }
 
-    /// What was written; the writer is done.
+    /// Returns the written bytes. The writer must not be used afterwards.
     public ByteBuffer finish() {
         return buffer.flip();
     }

@@ -3,21 +3,22 @@ package io.mainstay.common;
 import java.util.Map;
 import java.util.function.DoubleSupplier;
 
-/// Where a part of the node registers its figures for `/metrics`. Names of clients are never a part of one: the number of figures does not grow with them.
+/// Registers metrics for `/metrics`. Metrics never contain client-chosen names, so their
+/// cardinality does not grow with the number of clients.
 public interface MetricRegistry {
 
-    /// Registers a figure that goes up and down.
+    /// Registers a gauge, whose value can rise and fall.
     ///
     /// @param value read at each scrape, on any thread; must not block
     void gauge(Metric metric, DoubleSupplier value);
 
-    /// Registers one that only grows while the process runs. See [#gauge].
+    /// Registers a counter, which only grows while the process runs. See [#gauge].
     void counter(Metric metric, DoubleSupplier value);
 
-    /// @param name words joined by dots, beginning with `mainstay.`
+    /// @param name dot-separated words, starting with `mainstay.`
     /// @param unit `bytes`, `seconds`, or empty for a plain number
-    /// @param description what it is; empty if the name says it
-    /// @param labels tell figures of one name apart
+    /// @param description the help text; empty if the name is enough
+    /// @param labels distinguish metrics with the same name
     record Metric(String name, String unit, String description, Map<String, String> labels) {
 
         public static Metric of(String name, String description) {

@@ -1,14 +1,15 @@
 package io.mainstay.common;
 
-/// What a namespace may be called. Every domain has the same namespaces, so that a user who is bound to one is so everywhere.
+/// Validates namespace names. All domains share the same namespaces, so a user's restriction to a
+/// namespace applies everywhere.
 ///
-/// Plain letters only: a name stands in addresses, in logs and on command lines.
+/// Only ASCII is allowed, because names appear in addresses, logs and command lines.
 public final class NamespaceName {
 
-    /// Characters.
+    /// The max length in characters.
     public static final int MAX_LENGTH = 64;
 
-    /// What [#isValid] takes, for messages.
+    /// Describes what [#isValid] accepts, for error messages.
     public static final String RULE =
             "1 to 64 letters a to z or A to Z, digits, '.', '_' or '-', beginning with a letter or digit";
 

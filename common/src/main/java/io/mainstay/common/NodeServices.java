@@ -4,23 +4,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What the parts of a node give each other, by type: a domain its api, a head what others may ask of it. So nobody in between needs a line for any of them.
-/// Thread-safe.
+/// A lookup by type through which the components of a node share their APIs: those of domains, and
+/// those of heads. The code that assembles the node thus needs no wiring for them. Thread-safe.
 public final class NodeServices {
 
     private final Map<Class<?>, Object> byType = new ConcurrentHashMap<>();
 
-    /// Gives `service` to whoever asks for `type` from now on, in the place of what was offered before.
+    /// Registers `service` under `type`, and replaces any earlier registration.
     public <T> void register(Class<T> type, T service) {
         byType.put(type, service);
     }
 
-    /// What is offered now; that somebody does so is an assumption.
+    /// Returns the registered service. Fails a check if there is none.
     public <T> T get(Class<T> type) {
         return Check.present(find(type).orElse(null), "no service is registered for %s", type);
     }
 
-    /// What is offered now, if there is a part that does so.
+    /// Returns the registered service, if there is one.
     public <T> Optional<T> find(Class<T> type) {
         return Optional.ofNullable(type.cast(byType.get(type)));
     }

@@ -1,4 +1,5 @@
-/// Bytes, names, limits and checks. Knows the JDK only.
+/// Field codecs, names, limits and invariant checks. Depends only on the JDK. Start with [Check]
+/// and [FieldWriter].
 @NullMarked
 package io.mainstay.common;
 

@@ -1,10 +1,11 @@
 package io.mainstay.console;
 
-/// Where the built page is.
+/// The class path location of the built console.
 public final class ConsolePage {
 
-    /// The folder on the class path, without a slash at its ends. Its `files.sha256` lists each file of the page as `sha256sum` does:
-    /// hash in hex, two spaces, path below this folder.
+    /// The directory on the class path, without a leading or trailing slash. Its `files.sha256`
+    /// lists each file of the console in `sha256sum` format: hex hash, two spaces, path relative to
+    /// this directory.
     public static final String ROOT = "console";
 
     private ConsolePage() {}

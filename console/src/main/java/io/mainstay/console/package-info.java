@@ -1,5 +1,6 @@
-/// The web page for people: sources in `web`, built with npm into the resources below [ConsolePage#ROOT], where it is committed, so that
-/// the Java build needs no npm. It speaks the admin API only.
+/// The web console. Its sources are in `web`, and npm builds them into the resources under
+/// [ConsolePage#ROOT]. The result is committed, so the Java build needs no npm. The console uses
+/// only the admin API.
 @NullMarked
 package io.mainstay.console;
 

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The committed page is what its sources give. Whether they do is known without npm: the build of the page writes down the hashes of
-/// what it read and what it wrote.
+/// Checks that the committed console matches its sources. This needs no npm, because the console
+/// build records the hashes of its inputs and outputs.
 class ConsoleBuildTest {
 
     private static final String COMMAND =

@@ -33,13 +33,13 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// `mainstay backup` of a node that clients use, and `mainstay restore` of what came out.
+/// Tests `mainstay backup` of a node under client load, and `mainstay restore` of the result.
 class BackupTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String[] QUEUES = {"orders", "invoices", "mails"};
 
-    /// So many that the node keeps their index in files, and has taken a snapshot.
+    /// Large enough that the node stores the queue's index in files and has taken a snapshot.
     private static final int BACKLOG = 40_000;
 
     @TempDir static Path directory;
@@ -124,7 +124,7 @@ class BackupTest {
             publisher.join();
 
             Path home = directory.resolve("restored");
-            // As a restore leaves it that was refused for want of space.
+            // The state left by a restore that was rejected for lack of disk space.
             Files.createDirectories(home.resolve("data"));
             Files.createFile(home.resolve("data/lock"));
             CommandResult restored = restore(file, home.resolve("data"));
@@ -138,7 +138,7 @@ class BackupTest {
                         assertThat(drain(reader, queue)).as(queue).isGreaterThanOrEqualTo(before);
                     }
                     assertThat(reader.messageCount("backlog")).isEqualTo(BACKLOG);
-                    // From the heap, from index files, from old segments.
+                    // The backlog is read from the heap, from index files and from old segments.
                     assertThat(reader.basicGet("backlog", true).getBody()).hasSize(600);
                 }
             }
@@ -161,7 +161,8 @@ class BackupTest {
         }
     }
 
-    /// How many there were: 0, 1, 2 and so on.
+    /// Drains the queue, checks that the messages are numbered 0, 1, 2 and so on, and returns their
+    /// count.
     private static int drain(Channel reader, String queue) throws IOException {
         int count = 0;
         for (GetResponse next = reader.basicGet(queue, true);
@@ -198,7 +199,8 @@ class BackupTest {
         assertThat(restore(whole, used).output()).contains("is not empty");
     }
 
-    /// It reads from a pipe, so it is in the middle as long as the test likes.
+    /// The restore reads from a pipe, so the test can keep it half-finished for as long as it
+    /// needs.
     @Test
     void killedRestoreLeavesNoNodeAndCanBeRepeated() throws Exception {
         byte[] whole = Files.readAllBytes(backup("killed.backup"));

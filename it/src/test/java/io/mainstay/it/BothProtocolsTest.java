@@ -26,7 +26,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/// One registry, two protocols: whoever registers an instance over one of them, everybody sees it, and what becomes of it, over both.
+/// Tests that Eureka and the streaming protocol share one registry: an instance registered over
+/// either one, and each change to it, is visible over both.
 class BothProtocolsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -91,7 +92,7 @@ class BothProtocolsTest {
         Instance notified = streamedInstance("e-1");
         assertThat(notified.host()).isEqualTo("127.0.0.1");
         assertThat(notified.port()).isEqualTo(8080);
-        // Eureka's zone is what the metadata says.
+        // Eureka takes the zone from the metadata.
         assertThat(notified.zone()).isEqualTo("a");
         assertThat(notified.metadata()).containsEntry("zone", "a");
         Conditions.await("the selection", TIMEOUT, () -> zoneA.view().instances().size() == 1);
@@ -109,7 +110,7 @@ class BothProtocolsTest {
 
     @Test
     void expiredEurekaInstanceIsRemovedForStreamsToo() throws Exception {
-        // It lives as long as it takes to be seen.
+        // Keep the instance alive until the stream has seen it.
         Conditions.await(
                 "e-1 in the stream",
                 TIMEOUT,
@@ -134,7 +135,7 @@ class BothProtocolsTest {
                                     .metadata("version", "2")
                                     .build());
             registration.acknowledged().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            // It was acknowledged, so it is visible.
+            // An acknowledged registration is visible at once.
             String shown = eurekaInstanceJson("s-1");
             assertThat(shown).contains("8081").contains("version");
             assertThat(statusIn(shown)).isEqualTo("UP");
@@ -186,7 +187,7 @@ class BothProtocolsTest {
                 .containsPattern("mainstay_push_sent_bytes_total [1-9]");
     }
 
-    /// An operator's word over Eureka's own call.
+    /// Sets or removes an operator's status override through the Eureka API.
     private int override(String method, String id) throws IOException, InterruptedException {
         String value = method.equals("PUT") ? "OUT_OF_SERVICE" : "UP";
         return TestHttp.call(method, url(id) + "/status?value=" + value, "").status();

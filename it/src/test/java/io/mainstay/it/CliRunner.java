@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// The program as a person runs it: one command in a process of its own, to its end.
+/// Runs `mainstay` commands as a user would, each in its own process.
 public record CliRunner(Path directory) {
     private static final long TIMEOUT_SECONDS = 120;
 
-    /// @param out standard output; `err` standard error
+    /// The exit code, standard output and standard error of a finished command.
     public record Result(int exitCode, String out, String err) {
 
-        /// What stands behind `label: ` on a line of the output.
+        /// Returns the rest of the first output line that starts with `label`.
         String valueAfter(String label) {
             return out.lines()
                     .filter(line -> line.startsWith(label))
@@ -31,14 +31,14 @@ public record CliRunner(Path directory) {
         }
     }
 
-    /// A command that runs.
+    /// A command that has been started.
     public record RunningCommand(Process process, List<String> arguments, Path outFile, Path errFile) {
 
         String out() throws IOException {
             return Files.readString(outFile, StandardCharsets.UTF_8);
         }
 
-        /// As Ctrl-C does it.
+        /// Sends SIGINT, as Ctrl-C does.
         void interrupt() throws IOException, InterruptedException {
             new ProcessBuilder("kill", "-INT", Long.toString(process.pid())).start().waitFor();
         }
@@ -59,14 +59,15 @@ public record CliRunner(Path directory) {
         return start(environment, null, arguments).await();
     }
 
-    /// @param input becomes standard input; `null`: there is none
+    /// @param input the file to use as standard input, or `null` for none
     public RunningCommand start(Map<String, String> environment, @Nullable Path input, String... arguments)
             throws IOException {
         Path out = Files.createTempFile(directory, "out", ".txt");
         Path err = Files.createTempFile(directory, "err", ".txt");
         List<String> line = new ArrayList<>();
         if (hasSignals()) {
-            // Tests that run in the background ignore Ctrl-C, and so would their children.
+            // Tests that run in the background ignore SIGINT, and child processes would inherit
+            // that.
             line.addAll(List.of("env", "--default-signal=INT"));
         }
         line.add(JavaProcess.sameJava().toString());

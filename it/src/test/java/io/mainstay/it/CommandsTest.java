@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
-/// Commands as a person and a script run them, each in a process of its own, against a real node.
+/// Runs CLI commands against a real node as a user or a script would, each in its own process.
 class CommandsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

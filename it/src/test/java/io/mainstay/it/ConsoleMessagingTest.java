@@ -31,8 +31,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/// The console's pages of messaging in a real browser: one node with users, and RabbitMQ's own Java client beside it. The browser is signed in
-/// as an operator.
+/// Tests the console's messaging pages in a real browser, against one node with users and with
+/// RabbitMQ's Java client. The browser is signed in as an operator.
 class ConsoleMessagingTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -63,7 +63,7 @@ class ConsoleMessagingTest {
         browser.navigate(node.httpUrl());
         signIn("root");
         for (String role : List.of("OPERATOR", "VIEWER")) {
-            // By the page's own session: the API takes it from this page only.
+            // Use the page's own session, which the API accepts only from this page.
             browser.script(
                     "return fetch(arguments[0], {method: 'PUT', body: arguments[1]}).then((a) => a.status)",
                     users + role.toLowerCase(java.util.Locale.ROOT),
@@ -291,7 +291,7 @@ class ConsoleMessagingTest {
         browser.click("Delete");
         browser.awaitText("h1", "Queues");
         browser.awaitNoText(QUEUES, "by-hand");
-        // The page may have asked for the queue at the moment when it went.
+        // The page may have requested the queue just as it was deleted.
         assertThat(browser.errors())
                 .allMatch(each -> each.contains("/queues/by-hand?") && each.contains("404"));
     }
@@ -341,7 +341,7 @@ class ConsoleMessagingTest {
         browser.awaitText("dialog", "message-ttl = 60000");
         browser.click("Delete");
         browser.awaitText(".notice", "There is no policy");
-        // The reserved name was refused.
+        // The reserved name was rejected.
         assertThat(browser.errors()).allMatch(line -> line.contains(" 400 "));
     }
 
@@ -478,7 +478,7 @@ class ConsoleMessagingTest {
         assertThat(org.assertj.core.api.Assertions.catchThrowable(channel::basicRecover))
                 .isInstanceOf(AlreadyClosedException.class)
                 .hasMessageContaining("320");
-        // The page asked for a connection that was gone by then.
+        // The page requested a connection that was already closed.
         assertThat(browser.errors()).allMatch(line -> line.contains(" 404 "));
     }
 
@@ -563,7 +563,7 @@ class ConsoleMessagingTest {
 
         browser.click("Sign out");
         signIn("operator");
-        // The form's first look was refused, as it should.
+        // The sign-in form's first request was rejected, as expected.
         assertThat(browser.errors()).allMatch(line -> line.contains(" 401 "));
     }
 }

@@ -37,7 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The console in a real browser, against a real node.
+/// Tests the console in a real browser against a real node.
 class ConsoleTest {
     private static final int LEASE_SECONDS = 600;
     private static final String SERVICES = ".list tbody .row";
@@ -79,7 +79,7 @@ class ConsoleTest {
         browser.errors();
     }
 
-    /// The next test finds an empty registry.
+    /// Leaves an empty registry for the next test.
     @AfterEach
     void clear() throws Exception {
         browser.navigate("about:blank");
@@ -99,7 +99,7 @@ class ConsoleTest {
                 "eureka.client.service-url.defaultZone=http://127.0.0.1:"
                         + URI.create(node.eurekaUrl()).getPort()
                         + "/eureka");
-        // A reload would lose it.
+        // A reload would clear this marker.
         browser.script("window.opened = 'once'");
         browser.click("Registry");
         browser.awaitText("h1", "Registry");
@@ -145,7 +145,8 @@ class ConsoleTest {
         }
     }
 
-    /// Its service does not answer: somebody has it undone, and says that this was done by hand.
+    /// A branch's service does not respond. An operator rolls the transaction back and marks the
+    /// branch as done manually.
     @Test
     void stalledTransactionIsResolved() throws Exception {
         String nobody = "http://127.0.0.1:" + ReservedPorts.reserve();
@@ -249,8 +250,8 @@ class ConsoleTest {
                     return !browser.texts(".plot:first-child .figure").getFirst().matches("0/s|–");
                 });
         browser.script("document.querySelector('.groups summary').click()");
-        // The raft groups: meta, eight for queues, eight for services, one for what is kept in
-        // memory, one for queues with one copy. What other tests left may stand in further tables.
+        // The raft groups: meta, eight data groups, eight for services, one for in-memory queues
+        // and one for single-replica queues. Other tables may show leftovers of other tests.
         assertThat(browser.texts("tbody tr").stream().filter(row -> row.contains("leader")))
                 .hasSize(19)
                 .first()
@@ -309,7 +310,8 @@ class ConsoleTest {
     @Test
     void massExpiryShowsOneBannerAndNoFalseEmptyState() throws Exception {
         browser.awaitText(".health", "All is well.");
-        // Their port answers: they are silent, all before a lease ends, and not proven dead.
+        // Their port accepts connections. So they all miss heartbeats before any lease expires, but
+        // are not proven dead.
         try (ServerSocket alive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             for (int i = 0; i < 12; i++) {
                 String app = i % 2 == 0 ? "LOST-A" : "LOST-B";
@@ -321,7 +323,7 @@ class ConsoleTest {
     }
 
     private void releaseProtectedInstances() throws Exception {
-        // The first may go before so many are missing that it looks like a loss.
+        // The first instances may expire before enough are missing to count as a mass loss.
         browser.awaitText(".health", " instances stopped beating together, of 2 services.");
         assertThat(browser.texts(".health .banner")).hasSize(1);
         assertThat(browser.texts(".health .banner > p")).hasSize(2);
@@ -367,7 +369,7 @@ class ConsoleTest {
         browser.click("Remove\u2026");
         browser.click("Remove");
         browser.awaitText(".notice", "This service has no instance.");
-        // The page asked for a service that was gone by then.
+        // The page requested a service that was already removed.
         assertThat(browser.errors()).allMatch(line -> line.contains(" 404 "));
     }
 
@@ -424,7 +426,7 @@ class ConsoleTest {
         browser.awaitNoText(SERVICES, "ORDERS");
         browser.click("PAYMENT");
         browser.awaitText(INSTANCES, "payment-1");
-        // Changes are those of the namespace, as they happen.
+        // Live updates cover only the selected namespace.
         assertThat(eureka.register("ORDERS", "orders-2", LEASE_SECONDS)).isEqualTo(204);
         assertThat(team.register("PAYMENT", "payment-2", LEASE_SECONDS)).isEqualTo(204);
         browser.awaitText(INSTANCES, "payment-2");
@@ -539,7 +541,7 @@ class ConsoleTest {
         assertThat(TestHttp.call("PUT", users + "root", "{\"password\":\"root password\"}").status())
                 .isEqualTo(201);
 
-        // The page that was open to everybody is so no more.
+        // The page now requires a sign-in.
         browser.awaitText("h1", "Sign in");
         browser.fill("user", "root");
         browser.fill("password", "wrong password");
@@ -578,14 +580,14 @@ class ConsoleTest {
         node.kill();
         browser.awaitText("[role=alert]", "Connection lost.");
         browser.awaitText("[role=alert]", "last seen at");
-        // What was known stays, and says how old it is.
+        // The page keeps the last known data and shows its age.
         browser.awaitText(SERVICES, "ORDERS");
 
         node.restart();
         browser.awaitNoText("[role=alert]", "Connection lost.");
         assertThat(eureka.register("PAYMENT", "payment-1", LEASE_SECONDS)).isEqualTo(204);
         browser.awaitText(SERVICES, "PAYMENT");
-        // The stream of changes opens again a while after the first look gets through.
+        // The event stream reopens some time after the first successful poll.
         AtomicInteger next = new AtomicInteger(2);
         Conditions.await(
                 "a change that came after the restart",

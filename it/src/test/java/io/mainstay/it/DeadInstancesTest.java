@@ -24,11 +24,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 
-/// Many instances die at once on a real node, which asks their ports. All of it is on loopback.
+/// Tests that a real node probes the ports of many instances that die at once. Everything runs on
+/// loopback.
 class DeadInstancesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /// Longer than it takes to register all of them, with any pause: they are to fall silent together.
+    /// Longer than registering all instances takes, pauses included, so that their heartbeats stop
+    /// together.
     private static final int LEASE_SECONDS = 8;
 
     /// Longer than any pause of the test.
@@ -36,7 +38,7 @@ class DeadInstancesTest {
 
     @TempDir Path directory;
 
-    /// Nothing else ends the hold of protection before five minutes.
+    /// Without port probes, self-preservation would keep the instances for five minutes.
     @Test
     void instancesWithClosedPortsAreEvictedAndAStockClientSeesIt() throws Exception {
         try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
@@ -68,7 +70,8 @@ class DeadInstancesTest {
         }
     }
 
-    /// Three addresses of loopback are three hosts. No port is asked, so only the rule on machines can end this before five minutes.
+    /// Three loopback addresses act as three hosts. No port is probed, so only the per-machine rule
+    /// can evict the instances within five minutes.
     @Test
     void instancesOfAnUnreachableMachineAreEvicted() throws Exception {
         try (NodeProcess node = NodeProcess.start(directory, "registry.probe.enabled=false");
@@ -124,7 +127,8 @@ class DeadInstancesTest {
         assertThat(client.send(request, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
     }
 
-    /// On a port of loopback that is held and refuses: nobody else can get it meanwhile.
+    /// Binds a loopback port without listening, so that it refuses connections and no other process
+    /// can take it.
     private static Socket closedPortSocket() throws IOException {
         Socket held = new Socket();
         held.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

@@ -14,7 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// `mainstay demo` in its short form: stock Spring applications order from each other on three nodes, and lose the one that all of them talk to.
+/// Runs the short form of `mainstay demo`: stock Spring applications call each other through three
+/// nodes, and the node that they all use is killed.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class DemoTest {
 

@@ -14,7 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The same script of calls to a real Spring Eureka server and to a node, answers compared.
+/// Sends the same script of calls to a real Spring Eureka server and to a node, and compares the
+/// responses.
 class DifferentialTest {
     private static final int CALLS = 400;
 
@@ -39,7 +40,7 @@ class DifferentialTest {
                                 JavaProcess.sameJava(),
                                 ExamplePaths.eurekaPeer(),
                                 directory.resolve("eureka.log"),
-                                // Its cache would answer with what was true half a minute ago.
+                                // The cache would serve responses that are half a minute old.
                                 "eureka.server.use-read-only-response-cache=false",
                                 "eureka.server.enable-self-preservation=false");
                 NodeProcess ours = NodeProcess.start(directory.resolve("node"))) {

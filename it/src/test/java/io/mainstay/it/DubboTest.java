@@ -8,7 +8,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 
-/// The example `dubbo`: the registry of Apache Dubbo on the ZooKeeper port of a node, while a provider and the node are killed.
+/// Runs the example `dubbo`, with Apache Dubbo's registry on a node's ZooKeeper port, while a
+/// provider and the node are killed.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class DubboTest {
 

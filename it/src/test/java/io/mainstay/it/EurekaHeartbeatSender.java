@@ -6,7 +6,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Beats for instances as their clients would: twice in a second, and a registration where a beat is answered with 404.
+/// Sends heartbeats for instances as their Eureka clients would: twice per second, and registering
+/// again after a 404.
 final class EurekaHeartbeatSender implements AutoCloseable {
     private record Instance(String app, int leaseSeconds, EurekaTestClient calls) {}
 
@@ -17,7 +18,7 @@ final class EurekaHeartbeatSender implements AutoCloseable {
         timer.scheduleWithFixedDelay(this::sendHeartbeats, 0, 500, TimeUnit.MILLISECONDS);
     }
 
-    /// Registers an instance and beats for it until [#stop(String)].
+    /// Registers an instance and sends its heartbeats until [#stop(String)].
     void register(EurekaTestClient calls, String app, String id, int leaseSeconds) throws Exception {
         if (calls.register(app, id, leaseSeconds) != 204) {
             throw new AssertionError(id + " was not registered");
@@ -40,7 +41,8 @@ final class EurekaHeartbeatSender implements AutoCloseable {
                     } catch (InterruptedException stopping) {
                         Thread.currentThread().interrupt();
                     } catch (Exception away) {
-                        // As a client: its server is away, the next beat may find it again.
+                        // The server is down. Like a real client, try again with the next
+                        // heartbeat.
                     }
                 });
     }

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// Makes a script of Eureka calls from a seed: few applications and ids, so that calls meet each other's
-/// traces; one in ten is wrong on purpose.
+/// Generates a script of Eureka calls from a seed. It uses few applications and ids, so that calls
+/// affect each other. One call in ten is invalid on purpose.
 final class EurekaScriptGenerator {
     private static final List<String> APPS = List.of("ORDERS", "PAYMENT", "STOCK");
     private static final List<String> STATUSES =
             List.of("UP", "DOWN", "STARTING", "OUT_OF_SERVICE", "UNKNOWN");
 
-    /// What an application says of itself; OUT_OF_SERVICE is said by operators.
+    /// The statuses that an application reports for itself. Only operators set OUT_OF_SERVICE.
     private static final List<String> OWN_STATUSES = List.of("UP", "DOWN", "STARTING");
 
     private static final String JSON = "application/json";
@@ -64,7 +64,8 @@ final class EurekaScriptGenerator {
         };
     }
 
-    /// What peers say by single calls and in batches, what is out of date, and overrides that are taken back without a word.
+    /// Generates single and batched replication calls from peers, stale calls, and removals of an
+    /// override that give no new status.
     private ScriptedCall peerOrOperatorCall(String app, String id) {
         String path = "apps/" + app + "/" + id;
         return switch (random.nextInt(8)) {
@@ -90,13 +91,13 @@ final class EurekaScriptGenerator {
         String item = "{\"appName\":\"%s\",\"id\":\"%s\",\"status\":\"%s\",\"action\":\"%s\"";
         String stamp = ",\"lastDirtyTimestamp\":";
         String heartbeat = item.formatted(app, id, "UP", "Heartbeat") + stamp + recentDirtyTimestamp() + "}";
-        // Always of an older registration: what a newer stamp does here is a signed deviation.
+        // Always use an older timestamp: the handling of a newer one is a documented deviation.
         String old = stamp + "1}";
         String update = item.formatted(app, id, pick(STATUSES), "StatusUpdate") + old;
         String back = item.formatted(app, id, pick(STATUSES), "DeleteStatusOverride") + old;
         String gone = item.formatted(app, "nobody", "UP", "Heartbeat") + old;
-        // Beats last: a Spring Eureka server shows in a beat's 409 what later items of the batch
-        // change.
+        // Heartbeats go last: a Spring Eureka server's 409 response to a heartbeat shows changes
+        // made by later items of the batch.
         String end = random.nextBoolean() ? update : back;
         String json = "{\"replicationList\":[" + String.join(",", end, gone, heartbeat) + "]}";
         return new ScriptedCall("batch", "POST", "peerreplication/batch/", json, JSON, true);
@@ -156,13 +157,14 @@ final class EurekaScriptGenerator {
         return app.toLowerCase(java.util.Locale.ROOT);
     }
 
-    /// Always newer, as a client's own: it stamps what it changed.
+    /// Returns a newer timestamp each time, as a client does for each of its changes.
     private String nextDirtyTimestamp() {
         dirtyMs++;
         return Long.toString(dirtyMs);
     }
 
-    /// One of the last few stamps: of the registration that is held, before it or after it.
+    /// Returns one of the last few timestamps. It may be older than, equal to or newer than that of
+    /// the stored registration.
     private String recentDirtyTimestamp() {
         return Long.toString(dirtyMs - random.nextInt(8));
     }

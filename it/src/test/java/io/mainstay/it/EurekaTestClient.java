@@ -11,17 +11,17 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Eureka's calls as a test makes them by hand.
+/// A minimal Eureka HTTP client for tests.
 ///
-/// @param url base with a slash at the end
+/// @param url the base URL, with a trailing slash
 public record EurekaTestClient(String url) {
     private static final Pattern ID = Pattern.compile("\"instanceId\"\\s*:\\s*\"([^\"]+)\"");
     private static final Pattern APP =
             Pattern.compile(ID.pattern() + "[^{]*?\"app\"\\s*:\\s*\"([^\"]+)\"");
 
-    /// A registration as a client sends it.
+    /// Returns the registration body that a client sends.
     ///
-    /// @param extra further fields of the instance, each with a comma at its end; may be empty
+    /// @param extra additional instance fields, each followed by a comma; may be empty
     static String instance(String app, String id, int leaseSeconds, String extra) {
         return """
         {"instance":{"instanceId":"%s","hostName":"127.0.0.1","app":"%s","ipAddr":"127.0.0.1",%s
@@ -39,13 +39,13 @@ public record EurekaTestClient(String url) {
                         leaseSeconds);
     }
 
-    /// Registers an instance; the status of the answer, 204 if it was taken.
+    /// Registers an instance and returns the HTTP status, which is 204 on success.
     public int register(String app, String id, int leaseSeconds)
             throws IOException, InterruptedException {
         return TestHttp.call("POST", url + "apps/" + app, instance(app, id, leaseSeconds, "")).status();
     }
 
-    /// As the other method, for a service that listens on a port of its own.
+    /// Registers an instance that listens on the given port.
     int register(String app, String id, int leaseSeconds, int port)
             throws IOException, InterruptedException {
         String body = instance(app, id, leaseSeconds, "").replace("\"$\":8080", "\"$\":" + port);
@@ -76,7 +76,7 @@ public record EurekaTestClient(String url) {
         return TestHttp.get(url + "apps/" + app + "/" + id).status();
     }
 
-    /// Ids of all instances in a full fetch.
+    /// Returns the ids of all instances in a full fetch.
     Set<String> ids() throws IOException, InterruptedException {
         TestHttp.Response response = TestHttp.get(url + "apps/");
         if (response.status() != 200) {

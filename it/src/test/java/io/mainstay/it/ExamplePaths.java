@@ -2,7 +2,7 @@ package io.mainstay.it;
 
 import java.nio.file.Path;
 
-/// Where the build put the programs that run beside the node.
+/// Locates the build output of the example programs that tests run beside a node.
 public final class ExamplePaths {
     private ExamplePaths() {}
 
@@ -14,7 +14,7 @@ public final class ExamplePaths {
         return target("demo-service-older");
     }
 
-    /// What `mainstay demo` runs.
+    /// The applications that `mainstay demo` runs.
     public static Path demo() {
         return target("demo");
     }
@@ -33,7 +33,7 @@ public final class ExamplePaths {
         return target("demo-service-streaming-older");
     }
 
-    /// Orders over stock Spring AMQP.
+    /// An ordering application on stock Spring AMQP.
     public static Path springAmqp() {
         return target("spring-amqp");
     }
@@ -47,7 +47,7 @@ public final class ExamplePaths {
         return target("spring-amqp-older");
     }
 
-    /// Orders over stock Spring Cloud Stream.
+    /// An ordering application on stock Spring Cloud Stream.
     static Path springStream() {
         return target("spring-stream");
     }
@@ -65,12 +65,12 @@ public final class ExamplePaths {
         return target("spring-saga-older");
     }
 
-    /// Orders over stock Spring Kafka.
+    /// An ordering application on stock Spring Kafka.
     static Path springKafka() {
         return target("spring-kafka");
     }
 
-    /// Reports that are written one at a time, with our starter and Spring Integration.
+    /// An application that writes reports one at a time, using our starter and Spring Integration.
     static Path springLocks() {
         return target("spring-locks");
     }
@@ -85,7 +85,7 @@ public final class ExamplePaths {
         return target("dtm");
     }
 
-    /// Greetings that find each other and their text in ZooKeeper.
+    /// Greeting services that use ZooKeeper for discovery and configuration.
     public static Path springZooKeeper() {
         return target("spring-zookeeper");
     }
@@ -95,7 +95,7 @@ public final class ExamplePaths {
         return target("kafka-peer");
     }
 
-    /// Kafka's brokers of the last line that needs a ZooKeeper.
+    /// The broker of the last Kafka release line that needs ZooKeeper.
     public static Path kafkaZooKeeper() {
         return target("kafka-zookeeper");
     }
@@ -123,12 +123,12 @@ public final class ExamplePaths {
         return target("eureka-peer");
     }
 
-    /// Sources: the test installs what they need.
+    /// The source directory. The test installs the dependencies.
     static Path jsClient() {
         return Path.of(System.getProperty("mainstay.examples", "../examples"), "js-client");
     }
 
-    /// Sources, as above.
+    /// The source directory. The test installs the dependencies.
     public static Path jsAmqpClient() {
         return Path.of(System.getProperty("mainstay.examples", "../examples"), "js-amqp-client");
     }

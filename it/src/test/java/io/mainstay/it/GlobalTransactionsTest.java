@@ -26,7 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// Transactions at a real node with the Java library, dtm's API and the commands.
+/// Tests global transactions on a real node through the Java library, dtm's API and the CLI.
 @Timeout(900)
 class GlobalTransactionsTest {
 
@@ -186,7 +186,7 @@ class GlobalTransactionsTest {
         awaitStatus(sent, "succeeded");
         assertThat(shop.paths(sent)).containsExactly("/tell");
 
-        // Its sender is gone after the first half: it is asked.
+        // The sender disappears after the prepare, so the node sends a check-back request.
         String half =
                 """
                 {"gid":"%s","trans_type":"msg","query_prepared":"%s","timeout_to_fail":1,"steps":[{"action":"%s"}],"payloads":["{}"]}\
@@ -239,7 +239,7 @@ class GlobalTransactionsTest {
         assertThat(topic("DELETE", "topic/paid").body()).contains("SUCCESS");
         assertThat(topic("DELETE", "topic/paid").status()).isEqualTo(409);
         assertThat(topic("GET", "scanKV?cat=topics").body()).contains("\"kv\":[]");
-        // What has its subscribers needs the topic no more.
+        // A message whose subscribers are already resolved no longer needs the topic.
         assertThat(post("submit", toTopic.formatted("to-one")).body()).contains("SUCCESS");
     }
 
@@ -268,7 +268,7 @@ class GlobalTransactionsTest {
                 .submit();
         Conditions.await("a problem", TIMEOUT, () -> transactionJson("stuck").contains("responded with HTTP 500"));
 
-        // Neither says so while the next try is under way.
+        // Neither command shows the problem while a retry is in flight.
         Conditions.await(
                 "it in the list",
                 TIMEOUT,
@@ -284,7 +284,7 @@ class GlobalTransactionsTest {
                                 .out()
                                 .matches("(?s).*(paused.*/broken|/broken.*paused).*"));
         assertThat(program.run(env, "transaction", "skip", "stuck", "02").exitCode()).isEqualTo(2);
-        // Refused while the next try is under way.
+        // The command is rejected while a retry is in flight.
         Conditions.await(
                 "the branch to be skipped",
                 TIMEOUT,
@@ -349,7 +349,7 @@ class GlobalTransactionsTest {
         assertThat(transactionJson("x")).contains("transaction x not found");
     }
 
-    /// What is no frame of Seata's protocol ends its own connection.
+    /// Bytes that are not a Seata frame close only their own connection.
     @Test
     void invalidFramesOnTheSeataPortCloseTheConnection() throws Exception {
         byte[] halfFrame = {

@@ -26,8 +26,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Debian's Chromium without a window, driven through its `chromedriver`. Nothing is downloaded: both are found on the `PATH` or the test
-/// is skipped, or fails where `MAINSTAY_CI` is `true`, as a check that checks nothing is none.
+/// Drives Debian's headless Chromium through its `chromedriver`.
+///
+/// Nothing is downloaded. If either program is not on the `PATH`, the test is skipped. With
+/// `MAINSTAY_CI=true` it fails instead, so that CI cannot pass without checking anything.
 public final class HeadlessBrowser implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -103,7 +105,8 @@ public final class HeadlessBrowser implements AutoCloseable {
                 () -> texts(selector).stream().noneMatch(shown -> shown.contains(text)));
     }
 
-    /// What the elements show, read in one step: the page may change at any time.
+    /// Returns the texts of the matching elements. Reads them in one step, because the page may
+    /// change at any time.
     @SuppressWarnings("unchecked")
     List<String> texts(String selector) {
         return (List<String>)
@@ -116,12 +119,12 @@ public final class HeadlessBrowser implements AutoCloseable {
         return driver.executeScript(script, arguments);
     }
 
-    /// Clicks the link or button with this text, when there is one.
+    /// Waits for a link or button with this text and clicks it.
     public void click(String text) {
         Conditions.await("a link or button '" + text + "'", TIMEOUT, () -> tryClick(text));
     }
 
-    /// Clicks the button that is called so for who does not see it: others may show the same text.
+    /// Clicks the button with this `aria-label`. Use it where several buttons show the same text.
     public void clickByLabel(String label) {
         Conditions.await(
                 "a button called '" + label + "'",
@@ -129,7 +132,7 @@ public final class HeadlessBrowser implements AutoCloseable {
                 () -> tryClick(label, button -> label.equals(labelWithoutBidiMarks(button))));
     }
 
-    /// Names that people chose stand between marks of their direction.
+    /// The console wraps user-chosen names in Unicode bidi isolation marks.
     private static String labelWithoutBidiMarks(WebElement button) {
         String label = button.getDomAttribute("aria-label");
         return label == null ? "" : label.replaceAll("[\u2068\u2069]", "");
@@ -164,7 +167,7 @@ public final class HeadlessBrowser implements AutoCloseable {
                 }
             }
         } catch (StaleElementReferenceException changed) {
-            // The page went on meanwhile: look again.
+            // The page changed meanwhile; the caller retries.
         }
         return false;
     }
@@ -174,7 +177,7 @@ public final class HeadlessBrowser implements AutoCloseable {
                 "the choice '" + value + "' of " + selector,
                 TIMEOUT,
                 () -> {
-                    // An option whose text is its value has no attribute for it.
+                    // An option whose text is its value has no `value` attribute.
                     driver.findElements(By.cssSelector(selector + " option")).stream()
                             .filter(option -> value.equals(option.getDomProperty("value")))
                             .findFirst()
@@ -184,7 +187,7 @@ public final class HeadlessBrowser implements AutoCloseable {
                 });
     }
 
-    /// Types into the empty field of a form with this name.
+    /// Replaces the content of the form field with this name.
     void fill(String name, String text) {
         Conditions.await(
                 "a field '" + name + "'",
@@ -197,12 +200,12 @@ public final class HeadlessBrowser implements AutoCloseable {
                 });
     }
 
-    /// Chooses a file for the field of a form with this name.
+    /// Selects a file for the form field with this name.
     void upload(String name, Path file) {
         driver.findElement(By.name(name)).sendKeys(file.toString());
     }
 
-    /// Types where the focus is.
+    /// Types into the focused element.
     void type(CharSequence... keys) {
         driver.switchTo().activeElement().sendKeys(keys);
     }
@@ -211,12 +214,13 @@ public final class HeadlessBrowser implements AutoCloseable {
         type(key);
     }
 
-    /// Makes the window so wide.
+    /// Sets the window width.
     public void resizeWidth(int pixels) {
         driver.manage().window().setSize(new Dimension(pixels, 900));
     }
 
-    /// What the browser itself complained about since the last call: errors of scripts, refusals by the content security policy.
+    /// Returns the errors that the browser logged since the last call, such as script errors and
+    /// content security policy violations.
     public List<String> errors() {
         List<String> complaints = new ArrayList<>();
         for (LogEntry entry : driver.manage().logs().get(LogType.BROWSER)) {

@@ -20,7 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Jobs call services at their times, also those that came while no node was there.
+/// Tests that jobs call services on schedule, including runs that fell due while no node was up.
 class JobsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// npm's `eureka-js-client`, as published, against a node.
+/// Runs the unmodified npm package `eureka-js-client` against a node.
 class JsClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -35,13 +35,13 @@ class JsClientTest {
             try {
                 awaitLogLine(log, "started");
                 awaitLogLine(log, "sees [shop-1]");
-                // For this client an instance is its host and its port.
+                // This client identifies an instance by host and port.
                 String second =
                         EurekaTestClient.instance("SHOP", "shop-2", 600, "").replace("8080", "8081");
                 assertThat(TestHttp.call("POST", calls.url() + "apps/SHOP", second).status())
                         .isEqualTo(204);
                 awaitLogLine(log, "sees [shop-1 shop-2]");
-                // Its lease of eight seconds lives by its beats.
+                // Heartbeats keep the 8 s lease alive.
                 Conditions.await(
                         "twenty beats", TIMEOUT, () -> proxy.count("apps/js-shop/js-1", "PUT") >= 20);
                 assertThat(calls.status("JS-SHOP", "js-1")).isEqualTo(200);

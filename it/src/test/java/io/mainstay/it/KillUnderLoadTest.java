@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 
-/// SIGKILL of the node while clients register: whatever was answered with 204 is there afterwards.
+/// Kills the node with SIGKILL while clients register. Every registration acknowledged with 204
+/// must survive.
 class KillUnderLoadTest {
     private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 50 : 2;
     private static final int CLIENTS = 4;
@@ -54,14 +55,14 @@ class KillUnderLoadTest {
                 assertThat(missing).as("lost in round %d, seed %d", round, seed).isEmpty();
             }
         }
-        // Without work that the kills could hit, the run says nothing.
+        // The run proves nothing unless the kills interrupted some work.
         assertThat(acknowledged).hasSizeGreaterThan(ROUNDS);
         System.out.printf(
                 "KillUnderLoadTest: %d kills, %d acknowledged registrations, none lost (seed %d)%n",
                 ROUNDS, acknowledged.size(), seed);
     }
 
-    /// Clients that register until the node is gone.
+    /// Starts clients that register until the node is killed.
     private static List<Thread> register(EurekaTestClient calls, int round, Set<String> acknowledged) {
         List<Thread> clients = new ArrayList<>();
         for (int client = 0; client < CLIENTS; client++) {
@@ -83,7 +84,8 @@ class KillUnderLoadTest {
                 }
             }
         } catch (IOException e) {
-            // The kill: this registration was not acknowledged and may or may not be there.
+            // The node was killed. This registration was not acknowledged and may or may not be
+            // stored.
             return;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

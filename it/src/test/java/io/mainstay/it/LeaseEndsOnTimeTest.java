@@ -13,8 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A lease of three seconds whose holder falls silent. How exact its end is, the registry's own tests say in
-/// virtual time; here the real figures are reported, and only nonsense fails.
+/// Tests the expiry of a 3 s lease whose holder stops sending heartbeats. The registry's own tests
+/// check the exact timing in virtual time. This test reports the real timing and fails only on
+/// absurd values.
 class LeaseEndsOnTimeTest {
     private static final int LEASE_SECONDS = 3;
     private static final Duration SANITY = Duration.ofSeconds(60);
@@ -53,7 +54,7 @@ class LeaseEndsOnTimeTest {
         }
     }
 
-    /// An instance that beats in time, but where this machine stands still.
+    /// An instance that sends its heartbeats on time, unless the test machine stalls.
     private static final class RenewingInstance {
         private final EurekaTestClient calls;
         private final String id;

@@ -36,7 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Locks and znodes over the admin API and by commands, against a real node.
+/// Tests locks and znodes through the admin API and the CLI, against a real node.
 class LocksTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -196,7 +196,7 @@ class LocksTest {
                                 () -> {
                                     for (int i = 0; i < each; i++) {
                                         try (HeldLock lock = client.lock("book")) {
-                                            // Unguarded but for the lock.
+                                            // Only the distributed lock guards this list.
                                             tokens.add(lock.token());
                                         }
                                     }
@@ -222,7 +222,8 @@ class LocksTest {
         }
     }
 
-    /// Many ask at once and one makes the text; what was removed meanwhile is not kept.
+    /// Many clients request a key at once and one loads it. A value whose key was removed during
+    /// the load is not cached.
     @Test
     void cacheEntryIsLoadedOnce() throws Exception {
         try (LockClient one = LockClient.of(URI.create(node.httpUrl()), Credentials.NONE);

@@ -20,13 +20,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/// A node beside a real Spring Eureka server, as during a move: what is registered at either is seen at both.
+/// Runs a node beside a real Spring Eureka server, as during a migration. An instance registered on
+/// either one must be visible on both.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class MigrationBridgeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int LEASE_SECONDS = 3;
 
-    /// Beats after which a lease of three seconds would have ended several times over.
+    /// Enough heartbeats to outlast a 3 s lease several times.
     private static final int MANY_HEARTBEATS = 20;
 
     @TempDir Path directory;
@@ -46,7 +47,7 @@ class MigrationBridgeTest {
         toPeer.target(peer.eurekaUrl());
         peerEureka = new EurekaTestClient(peer.eurekaUrl());
         heartbeats = new EurekaHeartbeatSender();
-        // One that was there long before anybody thought of moving.
+        // An instance that was registered long before the migration.
         heartbeats.register(peerEureka, "LEGACY", "legacy-1", LEASE_SECONDS);
         node = NodeProcess.start(directory.resolve("node"), "eureka.peers=" + toPeer.eurekaUrl());
         toNode.target(node.eurekaUrl());
@@ -71,12 +72,12 @@ class MigrationBridgeTest {
                 directory.resolve("eureka.log"),
                 "eureka.client.service-url.defaultZone=" + toNode.eurekaUrl(),
                 "eureka.server.use-read-only-response-cache=false",
-                // A fetch that is built while something registers may stay cached without it, by
-                // default for three minutes.
+                // A fetch response built during a registration may be cached without that instance,
+                // by default for three minutes.
                 "eureka.server.response-cache-auto-expiration-in-seconds=1",
                 "eureka.server.enable-self-preservation=false",
                 "eureka.server.eviction-interval-timer-in-ms=500",
-                // Two busy cores: its own default of 200 ms is for quiet ones.
+                // The default of 200 ms is too short on two busy cores.
                 "eureka.server.peer-node-read-timeout-ms=5000");
     }
 
@@ -135,12 +136,12 @@ class MigrationBridgeTest {
         heartbeats.register(nodeEureka, "MOVED", "moved-2", LEASE_SECONDS);
         awaitBothHave("legacy-1", "legacy-2", "moved-1", "moved-2");
 
-        // Copies live by the beats that come from the other side.
+        // Heartbeats forwarded by the other side keep replicated instances alive.
         awaitHeartbeats(toPeer, "moved-1", MANY_HEARTBEATS / 2);
         awaitHeartbeats(toNode, "legacy-1", MANY_HEARTBEATS / 2);
         awaitBothHave("legacy-1", "legacy-2", "moved-1", "moved-2");
 
-        // An operator at either side, for an instance of either side.
+        // An operator overrides statuses on each side, for instances of each side.
         assertThat(put(nodeEureka, "apps/LEGACY/legacy-1/status?value=OUT_OF_SERVICE")).isEqualTo(200);
         awaitStatus("LEGACY", "legacy-1", "OUT_OF_SERVICE");
         assertThat(delete(nodeEureka, "apps/LEGACY/legacy-1/status?value=UP")).isEqualTo(200);
@@ -152,7 +153,7 @@ class MigrationBridgeTest {
         assertThat(delete(peerEureka, "apps/MOVED/moved-1/status?value=UP")).isEqualTo(200);
         awaitStatus("MOVED", "moved-1", "UP");
 
-        // Good-byes, and a silent death at either side.
+        // Deregistration and lease expiry on each side.
         heartbeats.stop("legacy-2");
         assertThat(peerEureka.cancel("LEGACY", "legacy-2")).isEqualTo(200);
         heartbeats.stop("moved-2");
@@ -163,7 +164,7 @@ class MigrationBridgeTest {
         heartbeats.stop("moved-1");
         awaitBothHave();
 
-        // Nothing was told back to where it came from.
+        // No change was replicated back to its origin.
         assertThat(toPeer.actions("legacy-1"))
                 .as("told to the peer of its own instance")
                 .containsOnly("StatusUpdate", "DeleteStatusOverride");
@@ -190,7 +191,8 @@ class MigrationBridgeTest {
         heartbeats.register(nodeEureka, "MOVED", "moved-1", LEASE_SECONDS);
         awaitBothHave("legacy-1", "legacy-2", "moved-1");
 
-        // The peer forgets everything when it ends; what is registered here is its own to keep.
+        // The peer loses its state when it is killed. The node keeps the instances that registered
+        // with it.
         int port = peer.port();
         peer.process().kill();
         heartbeats.register(nodeEureka, "MOVED", "moved-2", LEASE_SECONDS);

@@ -36,13 +36,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What people who watch over a node see: RabbitMQ's dashboard, the checks of Nagios (Debian's package `nagios-plugins-rabbitmq`), our alerts, and `mainstay status`.
+/// Tests the tools that monitor a node: RabbitMQ's dashboard, the Nagios checks (Debian's package
+/// `nagios-plugins-rabbitmq`), our alerts, and `mainstay status`.
 class MonitoringTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Path OPS = Path.of("..", "ops");
 
-    /// What the panels of RabbitMQ's dashboard "RabbitMQ-Overview" ask for.
+    /// The metrics that the panels of RabbitMQ's dashboard "RabbitMQ-Overview" query.
     private static final List<String> DASHBOARD =
             List.of(
                     "rabbitmq_build_info",
@@ -90,7 +91,7 @@ class MonitoringTest {
     private static NodeProcess node;
     private static Connection connection;
 
-    /// Scraped when everything was done once.
+    /// Scraped after each operation has run once.
     private static String metrics = "";
 
     @BeforeAll
@@ -119,7 +120,8 @@ class MonitoringTest {
         return factory;
     }
 
-    /// Does once what the dashboard has a panel for, and leaves one message ready and one in hand.
+    /// Runs each operation that the dashboard has a panel for. Leaves one message ready and one
+    /// unacked.
     private static void use(Channel channel) throws Exception {
         channel.queueDeclare("orders", true, false, false, null);
         channel.queueDeclare("gone", false, false, false, null);
@@ -148,7 +150,7 @@ class MonitoringTest {
         connection.createChannel().close();
     }
 
-    /// By a consumer with room for one message at a time.
+    /// Consumes with a prefetch of one.
     private static void consume(Channel channel, boolean autoAck, int count) throws Exception {
         Channel own = connection.createChannel();
         own.basicQos(1);
@@ -208,7 +210,7 @@ class MonitoringTest {
         return get("http://127.0.0.1:" + node.managementPort() + path);
     }
 
-    /// The sum over all labels; what is absent is -1.
+    /// Returns the sum of a metric over all labels, or -1 if the metric is absent.
     private static double value(String metrics, String name) {
         Matcher found =
                 Pattern.compile("(?m)^" + name + "(?:\\{[^\\n]*})? (\\S+)$").matcher(metrics);
@@ -255,7 +257,7 @@ class MonitoringTest {
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/check_rabbitmq_overview")),
                 "skipped: package nagios-plugins-rabbitmq");
-        // They put "rabbit@" in front of it.
+        // The checks prepend "rabbit@" themselves.
         String name =
                 management("/api/nodes").replaceAll(".*?\"name\":\"rabbit@([^\"]+)\".*", "$1");
         for (List<String> check :

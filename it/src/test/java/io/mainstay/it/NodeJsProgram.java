@@ -10,13 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A program for Node.js with the packages that its lock file names, installed by npm.
+/// A Node.js program, with the packages of its lock file installed by npm.
 public record NodeJsProgram(Path directory) {
     private static final int INSTALL_MINUTES = 3;
 
-    /// Copies the program and installs what it needs. Skips the test where npm is missing, but on CI, where that is a failure.
+    /// Copies the program and installs its dependencies. If npm is missing, skips the test, or
+    /// fails it in CI.
     ///
-    /// @param sources folder with `client.js`, `package.json` and `package-lock.json`
+    /// @param sources the directory with `client.js`, `package.json` and `package-lock.json`
     public static NodeJsProgram install(Path sources, Path directory) throws Exception {
         boolean npm = isNpmInstalled();
         if (!npm && "true".equals(System.getenv("MAINSTAY_CI"))) {
@@ -34,7 +35,7 @@ public record NodeJsProgram(Path directory) {
         return installed;
     }
 
-    /// @param log what it says
+    /// @param log the file that receives the program's output
     public Process run(Path log, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("node"));
         command.addAll(List.of(arguments));

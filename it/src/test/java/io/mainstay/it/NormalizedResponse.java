@@ -9,14 +9,16 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// What two servers must have in common in an answer: the status, and of a success each fact of the JSON body
-/// but those that stand in `docs/protocols/eureka-deviations.md`. A refusal's text is for people.
+/// The parts of a Eureka response that two servers must agree on: the status and, on success, every
+/// JSON value except those listed in `docs/protocols/eureka-deviations.md`. Error messages are not
+/// compared.
 ///
-/// @param facts lines such as `applications.ORDERS.O-1.status=UP`; none for anything but JSON with status 200
+/// @param facts lines such as `applications.ORDERS.O-1.status=UP`; empty unless the response is
+///     JSON with status 200
 record NormalizedResponse(int status, SortedSet<String> facts) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /// Each server's own clock, and its own count of changes.
+    /// Fields that depend on a server's own clock or change counter.
     private static final Set<String> IGNORED_FIELDS =
             Set.of(
                     "lastUpdatedTimestamp",
@@ -43,15 +45,15 @@ record NormalizedResponse(int status, SortedSet<String> facts) {
                 }
             }
         } else if (node.isArray()) {
-            // The order of a list means nothing here, its elements go by their names; but of the
-            // answers to a batch.
+            // List order has no meaning, so elements are keyed by name. Only the responses of a
+            // batch are keyed by position.
             int number = 0;
             for (JsonNode element : node) {
                 boolean response = element.has("statusCode");
                 collect(at + "." + (response ? number++ : nameOf(element)), element, facts);
             }
         } else if (at.endsWith(".actionType")) {
-            // Clients do the same for ADDED and MODIFIED.
+            // Clients treat ADDED and MODIFIED alike.
             facts.add(at + "=" + (node.asString().equals("DELETED") ? "DELETED" : "PRESENT"));
         } else {
             facts.add(at + "=" + node);
@@ -63,7 +65,7 @@ record NormalizedResponse(int status, SortedSet<String> facts) {
         return name == null ? element.toString() : name.asString();
     }
 
-    /// What only this one says.
+    /// Describes the status and the facts that `other` lacks.
     String minus(NormalizedResponse other) {
         SortedSet<String> own = new TreeSet<>(facts);
         own.removeAll(other.facts);

@@ -19,7 +19,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Whom a new user turns away, by a stock Eureka client that comes without credentials.
+/// Tests which clients are rejected once a user is added, using a stock Eureka client without
+/// credentials.
 class OpenPortsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern HEARTBEATS = Pattern.compile("\"beats\":(\\d+)");

@@ -25,7 +25,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A restored copy can be started without calling the services that the original calls.
+/// Tests that a node restored from a backup can start without calling the services that the
+/// original node calls.
 class PausedBackupCopyTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -105,7 +106,7 @@ class PausedBackupCopyTest {
         return file;
     }
 
-    /// A time that has passed on the way is rejected, and tried again.
+    /// Retries, because the node rejects a due time that passed while the request was in flight.
     private static Instant putJobDueSoon(NodeProcess node, String target) {
         return Conditions.awaitValue(
                 "a job",

@@ -25,7 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.zip.GZIPInputStream;
 
-/// Stands between two registries, passes calls on and remembers the items of the batches that went through.
+/// Forwards calls between two registries and records the items of the replication batches.
 final class RecordingProxy implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -53,7 +53,7 @@ final class RecordingProxy implements AutoCloseable {
         server.start();
     }
 
-    /// @param eurekaUrl base with a slash at the end; until it is known, calls get 503
+    /// @param eurekaUrl the base URL with a trailing slash; calls get 503 until it is set
     void target(String eurekaUrl) {
         target = eurekaUrl;
     }
@@ -106,7 +106,7 @@ final class RecordingProxy implements AutoCloseable {
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         } catch (IOException | RuntimeException unreachable) {
-            // The caller sees its connection closed, as if nobody listened.
+            // The caller sees a closed connection, as if the server were down.
             exchange.close();
         }
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A subscription that keeps what it saw, and whether it ever saw what must not be.
+/// A subscription that records the views it received, and any invariant violations in them.
 final class RecordingSubscription {
     private final Subscription subscription;
     private final Queue<Set<String>> seen = new ConcurrentLinkedQueue<>();
@@ -46,14 +46,14 @@ final class RecordingSubscription {
         return subscription.view();
     }
 
-    /// Waits until the live view has exactly these.
+    /// Waits until the live view has exactly these instance ids.
     void await(Set<String> ids) {
         Awaitility.await("instances " + ids + " of " + subscription.service())
                 .atMost(Duration.ofMinutes(3))
                 .until(() -> view().live() && ids(view()).equals(ids));
     }
 
-    /// Begins to look anew.
+    /// Discards the views recorded so far.
     void clearSeen() {
         seen.clear();
     }
@@ -62,7 +62,7 @@ final class RecordingSubscription {
         return List.copyOf(seen);
     }
 
-    /// What must not have happened; empty if all was well.
+    /// Returns the invariant violations; empty if there were none.
     List<String> violations() {
         return List.copyOf(violations);
     }

@@ -9,7 +9,7 @@ import io.mainstay.client.MainstayClient;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
-/// A process that registers one instance and says what happens to it, until it is ended.
+/// A program that registers one instance and prints its client events until it is terminated.
 public final class RegistryClientProgram {
 
     private RegistryClientProgram() {}

@@ -12,7 +12,8 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What was registered is there after a restart, in the first answer and with a lease that still runs.
+/// Tests that registrations survive a restart: they appear in the first response, with leases that
+/// have not expired.
 class RestartKeepsRegistrationsTest {
     private static final int LEASE_SECONDS = 600;
 

@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The clients of a Spring application call a service that fails and hangs, before and after the node's gateway has a route for it.
+/// Has the HTTP clients of a Spring application call a service that fails and hangs, before and
+/// after the node's gateway has a route for it.
 final class RoutedCallsScenario {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -41,9 +42,10 @@ final class RoutedCallsScenario {
 
     private RoutedCallsScenario() {}
 
-    /// Of three calls the first is refused, the second hangs, the third is answered.
+    /// Starts a service that rejects the first of every three calls, hangs on the second and
+    /// responds to the third.
     ///
-    /// @param attempts takes what each call says of itself
+    /// @param attempts receives the `X-Attempt` header of each call
     private static HttpServer stock(AtomicInteger calls, List<String> attempts) throws IOException {
         HttpServer server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -70,7 +72,7 @@ final class RoutedCallsScenario {
         assertThat(response.status()).as(response.body()).isLessThan(300);
     }
 
-    /// @param application address of the example that has all the clients
+    /// @param application the address of the example application that has all the clients
     static void verify(NodeProcess node, String application) throws Exception {
         AtomicInteger calls = new AtomicInteger();
         List<String> attempts = new CopyOnWriteArrayList<>();
@@ -114,8 +116,8 @@ final class RoutedCallsScenario {
                     client + " to answer '" + text + "'",
                     TIMEOUT,
                     () -> {
-                        // The application may not know the route yet, and a call that hangs would
-                        // do so for ever then.
+                        // The application may not have the route yet. Without it, a hanging call
+                        // would never return.
                         calls.set(0);
                         return item(application, client).body().equals(text);
                     });

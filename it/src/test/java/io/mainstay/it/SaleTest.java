@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// `mainstay demo sale` with few buyers: services and the node are killed, and the databases have to agree at the end.
+/// Runs `mainstay demo sale` with few buyers while services and the node are killed. The databases
+/// must be consistent at the end.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SaleTest {
 
@@ -73,7 +74,7 @@ class SaleTest {
         }
     }
 
-    /// The button is closed at first; whoever answers the question gets a lamp and pays.
+    /// The button is disabled at first. A buyer who solves the challenge gets a lamp and pays.
     @Test
     void aPersonBuysOnThePage() {
         try (JavaProcess sale = sale("--keep");

@@ -4,13 +4,13 @@ import io.mainstay.testkit.TestHttp;
 
 import java.io.IOException;
 
-/// One call of the differential run.
+/// One Eureka call of a differential test script.
 ///
-/// @param kind for the list of deviations, such as `renew`
-/// @param path below the Eureka base, without a slash at the start
-/// @param json body; empty for none
-/// @param accept header
-/// @param replication whether it comes from a peer rather than from an application
+/// @param kind the name used in the list of deviations, such as `renew`
+/// @param path relative to the Eureka base URL, without a leading slash
+/// @param json the body; empty for none
+/// @param accept the `Accept` header
+/// @param replication whether the call comes from a peer rather than from an application
 record ScriptedCall(
         String kind, String method, String path, String json, String accept, boolean replication) {
 

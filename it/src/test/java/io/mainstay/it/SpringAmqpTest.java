@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The example `spring-amqp`: stock Spring AMQP of two lines shares the orders of one queue, while a consumer and the
-/// node are killed.
+/// Runs the example `spring-amqp`: consumers of two stock Spring AMQP release lines share the
+/// orders of one queue, while a consumer and the node are killed.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SpringAmqpTest {
     private static final int COUNT = 400;
@@ -70,7 +70,7 @@ class SpringAmqpTest {
             other.awaitReady();
             List<SpringProgram> payments = List.of(one, other);
             try (SpringProgram order = launch(node, "order", ExamplePaths.springAmqp(), "order")) {
-                // Three tries of an order that always fails, then it goes where dead letters go.
+                // An order that always fails is tried three times and then dead-lettered.
                 order.await(
                         "its poison buried", () -> !SpringProgram.linesAfter(payments, "dead").isEmpty());
                 assertThat(SpringProgram.linesAfter(payments, "dead"))
@@ -108,7 +108,8 @@ class SpringAmqpTest {
         return !payment.linesAfter("paid").isEmpty();
     }
 
-    /// Nothing is left over: what came twice was recognised and acknowledged as well.
+    /// Waits until the queues are empty, which shows that duplicates were recognized and
+    /// acknowledged too.
     private static void awaitEmptyQueues(NodeProcess node) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHandshakeTimeout((int) SpringProgram.TIMEOUT.toMillis());

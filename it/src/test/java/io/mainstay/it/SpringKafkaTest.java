@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
 
-/// The example `spring-kafka`: stock Spring Kafka reads orders and writes what is paid in one transaction, while a
-/// consumer and the node are killed.
+/// Runs the example `spring-kafka`: stock Spring Kafka reads orders and writes payments in one
+/// transaction, while a consumer and the node are killed.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SpringKafkaTest {
     private static final int COUNT = 300;
@@ -64,7 +64,7 @@ class SpringKafkaTest {
         }
     }
 
-    /// Orders by record: one that is read again after a failure counts once.
+    /// Returns one order per record. A record that is read again after a failure counts once.
     private static List<String> notifiedOrders(SpringProgram notification) {
         return notification.linesAfter("told").stream()
                 .distinct()

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The example `spring-locks`: Spring Integration's `LockRegistry` and `LeaderInitiator` from our starter, while the leader ends.
+/// Runs the example `spring-locks`, which uses Spring Integration's `LockRegistry` and
+/// `LeaderInitiator` from our starter, while the leader stops.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SpringLocksTest {
 

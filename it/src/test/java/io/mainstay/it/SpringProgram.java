@@ -9,13 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A Spring application without a port of its own: what it does it says on lines of a verb and more words.
+/// A Spring application that has no port of its own. It reports its actions as output lines that
+/// start with a verb.
 public record SpringProgram(JavaProcess process) implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private static final List<String> FLAGS = JavaProcess.quickStartFlags("96m");
 
-    /// Starts it on a node's AMQP port; returns at once.
+    /// Starts the application against a node's AMQP port and returns at once.
     static SpringProgram launch(
             String name, Path program, String main, int amqpPort, Path logs, String... more) {
         List<String> arguments = new ArrayList<>(List.of("--spring.rabbitmq.port=" + amqpPort));
@@ -37,7 +38,7 @@ public record SpringProgram(JavaProcess process) implements AutoCloseable {
                                 logs.resolve(name + ".log"))));
     }
 
-    /// What followed `verb`, line by line.
+    /// Returns the rest of each output line that starts with `verb`.
     public List<String> linesAfter(String verb) {
         return process.log()
                 .lines()
@@ -69,9 +70,9 @@ public record SpringProgram(JavaProcess process) implements AutoCloseable {
         await("ready", () -> lines().anyMatch("ready"::equals));
     }
 
-    /// Waits until it has ended by itself.
+    /// Waits until the application exits by itself.
     ///
-    /// @throws AssertionError if it takes too long or its exit code is not 0
+    /// @throws AssertionError on timeout, or if the exit code is not 0
     public void awaitExit() {
         try {
             Conditions.await(process.name() + " to end", TIMEOUT, () -> !process.isAlive());

@@ -14,8 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The example `spring-stream`: Spring Cloud Stream's binder for RabbitMQ, a consumer group of an instance of each of two
-/// lines.
+/// Runs the example `spring-stream`: Spring Cloud Stream's RabbitMQ binder, with a consumer group
+/// of two instances from different release lines.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SpringStreamTest {
     private static final int COUNT = 200;

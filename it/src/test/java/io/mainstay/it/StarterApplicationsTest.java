@@ -20,7 +20,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Applications of both lines of Spring Boot with our starter, beside a stock Eureka application.
+/// Runs applications of both Spring Boot release lines with our starter, beside a stock Eureka
+/// application.
 class StarterApplicationsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -53,7 +54,7 @@ class StarterApplicationsTest {
         Conditions.await("an order", TIMEOUT, () -> order(order, 1).status() == 200);
     }
 
-    /// Orders, one after the other, until it is closed; counts those that failed.
+    /// Places orders one after another until closed, and counts the failures.
     private static final class OrderLoad implements AutoCloseable {
         private final AtomicInteger done = new AtomicInteger();
         private final AtomicInteger failed = new AtomicInteger();
@@ -81,7 +82,7 @@ class StarterApplicationsTest {
             }
         }
 
-        /// Returns when `more` further orders were answered.
+        /// Waits until `more` further orders have completed.
         void await(int more) {
             int target = done.get() + more;
             Conditions.await(more + " orders", TIMEOUT, () -> done.get() >= target);
@@ -146,8 +147,8 @@ class StarterApplicationsTest {
                     .containsExactlyInAnyOrder(
                             inventory.id(), payment.id(), notification.id(), order.id());
 
-            // Who comes after the restart is seen, and who is killed goes, by those who were there
-            // before.
+            // Applications that predate the restart see a new instance appear, and see it disappear
+            // when it is killed.
             try (DemoServiceProcess otherInventory = boot3("inventory", node)) {
                 otherInventory.awaitStarted();
                 Conditions.await(

@@ -14,7 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 
-/// Whole stock Spring Boot applications of the current Spring Cloud line beside one of an older line.
+/// Runs complete stock Spring Boot applications of the current Spring Cloud release line beside one
+/// of an older line.
 class StockSpringApplicationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -46,7 +47,7 @@ class StockSpringApplicationTest {
             node.restart();
             assertThat(calls.ids()).containsExactlyInAnyOrder(inventory.id(), payment.id());
 
-            // An instance that comes afterwards proves that both fetch from the restarted node.
+            // An instance that registers afterwards proves that both fetch from the restarted node.
             try (DemoServiceProcess notification = launch(ExamplePaths.demoService(), "notification", node)) {
                 notification.awaitStarted();
                 for (DemoServiceProcess client : Set.of(inventory, payment)) {
@@ -59,7 +60,7 @@ class StockSpringApplicationTest {
                             .noneMatch(seen -> !seen.present() && seen.atMs() >= restartMs);
                 }
             }
-            // It said good-bye when it ended.
+            // The third application deregistered when it stopped.
             awaitBothSee(inventory, payment);
         }
     }

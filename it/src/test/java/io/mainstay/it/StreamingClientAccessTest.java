@@ -21,7 +21,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// The Java client over TLS on a node with users.
+/// Tests the Java client over TLS on a node with users.
 class StreamingClientAccessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/// The Java client against a node in another process, and what happens to processes and networks.
+/// Tests the Java client against a node in another process, under process and network faults.
 class StreamingClientTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int HISTORIES = Boolean.getBoolean("mainstay.long") ? 6 : 2;

@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Somebody's one node becomes three by the lines that it prints, and then any of them may go.
+/// Grows one node into a cluster of three with the join commands that it prints. Any one node may
+/// then fail.
 class ThreeNodesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int LEASE_SECONDS = 3_600;
@@ -99,7 +100,7 @@ class ThreeNodesTest {
 
         one.restart();
         awaitRegistered(one, "before", "at-three", "without-one");
-        // The line with which it joined is a plain start from then on.
+        // After the first join, the same command line is an ordinary start.
         assertThat(two.terminate()).isTrue();
         two.restart();
         awaitRegistered(two, "before", "at-three", "without-one");

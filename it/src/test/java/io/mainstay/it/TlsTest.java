@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 
-/// TLS on both ports by two keys, and clients that trust a CA of their own.
+/// Tests TLS on both ports, configured with two keys, and clients that trust a private CA.
 class TlsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

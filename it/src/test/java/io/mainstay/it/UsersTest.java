@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// A real node with users: commands, stock clients, restarts and kills.
+/// Tests a real node with users: CLI commands, stock clients, restarts and kills.
 class UsersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 50 : 2;
@@ -117,7 +117,8 @@ class UsersTest {
                     assertThat(status(url, basic("team-a", "team-a-password"))).isEqualTo(403);
                 }
 
-                // They go on with their beats after a restart, which knows no password by heart.
+                // Heartbeats continue after a restart, although the node has no cached passwords
+                // then.
                 node.kill();
                 node.restart();
                 for (String path : List.of("INVENTORY", "PAYMENT?namespace=team-a")) {
@@ -285,7 +286,7 @@ class UsersTest {
                     program.run(Map.of(), "user", "init", "--reset", "--data", data);
             assertThat(running.err()).contains("Another node is running on the data directory");
         }
-        // Whoever owns the directory gets in again.
+        // The owner of the data directory can regain access.
         String given = "a password of my own";
         CliRunner.Result reset =
                 program.run(

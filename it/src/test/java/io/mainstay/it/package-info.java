@@ -1,5 +1,5 @@
-/// Tests against a real node in a process of its own, with stock clients and faults; one file per
-/// feature or fault. Start with [StockSpringApplicationTest].
+/// Integration tests against a real node in its own process, with stock clients and injected
+/// faults. There is one file per feature or fault. Start with [StockSpringApplicationTest].
 @NullMarked
 package io.mainstay.it;
 

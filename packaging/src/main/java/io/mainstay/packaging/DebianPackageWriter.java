@@ -14,9 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Writes a `.deb`: an ar archive of a version, the archive that dpkg reads first, and the files.
+/// Writes a `.deb`: an ar archive with the format version, the control archive and the data
+/// archive.
 ///
-/// Source: the manual of deb(5).
+/// Source: the deb(5) man page.
 final class DebianPackageWriter {
 
     private static final List<String> SCRIPTS = List.of("postinst", "prerm", "postrm");
@@ -25,16 +26,17 @@ final class DebianPackageWriter {
     private final String version;
     private final String architecture;
 
-    /// @param sources folder with the scripts that dpkg runs, the unit and the configuration
-    /// @param version as dpkg compares it: `0.2.0~…` comes before `0.2.0`
-    /// @param architecture by Debian's name, as `amd64`
+    /// @param sources the directory with the maintainer scripts, the systemd unit and the
+    ///     configuration
+    /// @param version in dpkg's ordering, where `0.2.0~…` precedes `0.2.0`
+    /// @param architecture the Debian name, such as `amd64`
     DebianPackageWriter(Path sources, String version, String architecture) {
         this.sources = sources;
         this.version = version;
         this.architecture = architecture;
     }
 
-    /// @param program the folder with `bin`, `lib` and `runtime`
+    /// @param program the directory with `bin`, `lib` and `runtime`
     /// @param docs files for `/usr/share/doc/mainstay`
     void write(Path program, List<Path> docs, Path to) throws IOException {
         PackageFileTree files =

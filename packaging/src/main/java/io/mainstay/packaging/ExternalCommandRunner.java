@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
-/// Programs of this machine.
+/// Runs external programs on the build machine.
 final class ExternalCommandRunner {
 
     private ExternalCommandRunner() {}
 
-    /// What `command` prints, errors included.
+    /// Runs `command` and returns its combined stdout and stderr.
     ///
-    /// @throws IOException with that text if it fails
+    /// @throws IOException with that output if the command fails
     static String run(String... command) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();

@@ -10,25 +10,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The lowest layer of the image: libc and a shell of this machine, and the few files that they look for. Nothing else is in it that could need an update.
+/// The base layer of the image: the build machine's libc and shell, and the few files that they
+/// need. It contains nothing else that could need an update.
 final class ImageBaseLayer {
 
-    /// Lines of `ldd`: `libc.so.6 => /lib/x86_64-linux-gnu/libc.so.6 (0x…)` and `/lib64/ld-linux-x86-64.so.2 (0x…)`.
+    /// Matches `ldd` lines: `libc.so.6 => /lib/x86_64-linux-gnu/libc.so.6 (0x…)` and
+    /// `/lib64/ld-linux-x86-64.so.2 (0x…)`.
     private static final Pattern LIBRARY = Pattern.compile("^\\s*(?:\\S+ => )?(/\\S+) \\(0x");
 
     private static final Path SHELL = Path.of("/bin/dash");
 
     private ImageBaseLayer() {}
 
-    /// Whether this machine has them: a Linux with glibc and dash, as Debian's and Ubuntu's are.
+    /// Whether the build machine is a Linux with glibc and dash, such as Debian or Ubuntu.
     static boolean isAvailable() {
         return Files.isExecutable(SHELL)
                 && Files.isExecutable(Path.of("/usr/bin/ldd"))
                 && Files.exists(Path.of("/usr/share/doc/libc6/copyright"));
     }
 
-    /// @param runtime the Java that must run on them
-    /// @param user id of the user that the image runs as
+    /// @param runtime the Java runtime whose native libraries the layer must support
+    /// @param user the uid that the image runs as
     static PackageFileTree of(Path runtime, int user) throws IOException {
         PackageFileTree files =
                 new PackageFileTree()

@@ -10,20 +10,22 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
-/// Lays out the program as it is installed: `bin`, `lib` and `runtime`, a Java of its own with the modules that it needs.
+/// Builds the installation directory: `bin`, `lib` and `runtime`, a bundled Java runtime with only
+/// the required modules.
 final class InstallDirectoryBuilder {
 
-    /// Beside what the classes name: agents, the tools that look into a JVM, DNS for netty, JMX from outside.
+    /// The modules that the classes reference, plus agents, JVM diagnostic tools, DNS for netty and
+    /// remote JMX.
     private static final String MODULES =
             "java.instrument,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.security.sasl,java.sql,java.xml,"
                     + "jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.unsupported,jdk.zipfs";
 
     private InstallDirectoryBuilder() {}
 
-    /// @param sources folder with `bin` and `make-caches`
-    /// @param server the server's jar; what its manifest names lies beside it in `lib`
-    /// @param jdk makes the runtime
-    /// @param to does not exist yet
+    /// @param sources the directory with `bin` and `make-caches`
+    /// @param server the server jar; the jars on its manifest class path are next to it in `lib`
+    /// @param jdk the JDK that builds the runtime
+    /// @param to the output directory, which must not exist yet
     static void build(Path sources, Path server, Path jdk, Path to) throws IOException {
         Path lib = Files.createDirectories(to.resolve("lib"));
         Path dependencies = server.resolveSibling("lib");
@@ -42,7 +44,8 @@ final class InstallDirectoryBuilder {
                 "--strip-debug",
                 "--no-header-files",
                 "--no-man-pages",
-                // Archives are compressed as a whole, and a start does not unpack.
+                // No compression: the packages are compressed as a whole, and startup need not
+                // decompress.
                 "--compress",
                 "zip-0",
                 "--output",

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Writes an image for containers as a folder in the layout of the Open Container Initiative, without an engine.
+/// Writes a container image as a directory in the OCI image layout, without a container engine.
 ///
 /// Source: OCI image specification 1.0, "Image Layout", "Image Manifest", "Image Configuration".
 final class OciImageWriter {
@@ -29,13 +29,13 @@ final class OciImageWriter {
     private final List<Map<String, Object>> layers = new ArrayList<>();
     private final List<String> diffIds = new ArrayList<>();
 
-    /// @param directory is made
+    /// @param directory the output directory, created if missing
     OciImageWriter(Path directory) throws IOException {
         this.directory = directory;
         this.blobs = Files.createDirectories(directory.resolve("blobs/sha256"));
     }
 
-    /// Puts `files` above the layers that are there.
+    /// Adds `files` as a new top layer.
     void addLayer(PackageFileTree files) throws IOException {
         Path tempFile = blobs.resolve("layer");
         MessageDigest compressedDigest = PackageChecksums.newDigest("SHA-256");
@@ -51,11 +51,11 @@ final class OciImageWriter {
         Files.move(tempFile, blobs.resolve(name));
     }
 
-    /// Writes what describes the layers.
+    /// Writes the image configuration, the manifest and the index.
     ///
-    /// @param name by which tools find the image in the folder
-    /// @param runtimeConfig what the image starts, by the names of the specification: `User`,
-    ///     `Cmd`, …
+    /// @param name the reference name by which tools find the image in the directory
+    /// @param runtimeConfig the execution parameters, keyed as in the specification: `User`, `Cmd`,
+    ///     …
     void finish(String name, String architecture, Map<String, Object> runtimeConfig) throws IOException {
         Map<String, Object> config = new LinkedHashMap<>();
         config.put("created", TarWriter.MODIFIED_TIME.toString());
@@ -69,7 +69,7 @@ final class OciImageWriter {
         manifest.put("config", writeJsonBlob(CONFIG, config));
         manifest.put("layers", layers);
         Map<String, Object> entry = new LinkedHashMap<>(writeJsonBlob(MANIFEST, manifest));
-        // Docker and containerd take the second one for a name.
+        // Docker and containerd take the image name from the second annotation.
         entry.put(
                 "annotations",
                 Map.of(
@@ -101,7 +101,7 @@ final class OciImageWriter {
         return descriptor;
     }
 
-    /// Leaves what is below open when it is closed, and writes whole arrays.
+    /// Leaves the underlying stream open on close, and forwards array writes in one call.
     private static final class NonClosingOutputStream extends FilterOutputStream {
         NonClosingOutputStream(OutputStream delegate) {
             super(delegate);

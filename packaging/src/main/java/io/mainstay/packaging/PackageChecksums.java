@@ -9,7 +9,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/// Check sums in hexadecimal digits.
+/// Computes checksums as hex strings.
 final class PackageChecksums {
 
     private PackageChecksums() {}

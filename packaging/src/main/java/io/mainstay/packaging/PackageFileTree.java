@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// The files of a package by their path in it (`usr/bin/mainstay`), in the order of their names; folders above them come by themselves.
-/// All belong to root unless said otherwise.
+/// The files of a package, sorted by their path in it (`usr/bin/mainstay`). Parent directories are
+/// added automatically. Entries are owned by root unless an owner is given.
 final class PackageFileTree {
 
     static final int EXECUTABLE = 0755;
@@ -17,15 +17,15 @@ final class PackageFileTree {
 
     private final SortedMap<String, Entry> entries = new TreeMap<>();
 
-    /// What lies at a path.
+    /// A directory, link or file in the package.
     sealed interface Entry {}
 
-    /// @param owner id of user and group
+    /// @param owner the uid and gid
     record Directory(int mode, int owner) implements Entry {}
 
     record Link(String target) implements Entry {}
 
-    /// A file of this machine.
+    /// A file copied from the build machine.
     record LocalFile(int mode, Path file) implements Entry {}
 
     record Text(int mode, byte[] bytes) implements Entry {}
@@ -50,7 +50,7 @@ final class PackageFileTree {
         return put(path, new LocalFile(mode, file));
     }
 
-    /// A folder of this machine with all that it holds; links stay links.
+    /// Adds a local directory recursively. Symbolic links are preserved.
     PackageFileTree addTree(String path, Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {

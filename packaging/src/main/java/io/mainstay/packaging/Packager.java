@@ -14,13 +14,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Makes all packages of a built checkout.
+/// Builds all release packages from a compiled checkout.
 public final class Packager {
 
-    /// Of the image's user; nobody else has it on a usual machine.
+    /// The uid of the image's user, chosen to be unused on a typical host.
     static final int IMAGE_UID = 10_001;
 
-    /// Those that are open without a certificate, as in the Dockerfile and the chart.
+    /// The ports that listen without a TLS certificate, as in the Dockerfile and the chart.
     static final List<String> PORTS =
             List.of(
                     "8700", "8761", "8701", "5672", "2181", "8000", "9092", "36789", "36790",
@@ -32,10 +32,10 @@ public final class Packager {
     private final String debianVersion;
     private final PrintStream log;
 
-    /// @param checkout whose server is built
-    /// @param to gets the packages
-    /// @param version of the project
-    /// @param debianVersion the same, or an earlier one by dpkg's order for what is between two releases
+    /// @param checkout a checkout in which the server is built
+    /// @param to the output directory
+    /// @param version the project version
+    /// @param debianVersion the same, or one that dpkg sorts earlier for a build between releases
     public Packager(
             Path checkout, Path to, String version, String debianVersion, PrintStream log) {
         this.checkout = checkout.toAbsolutePath().normalize();
@@ -57,7 +57,7 @@ public final class Packager {
                 .buildAll();
     }
 
-    /// Everything; what this machine cannot make is told and left out.
+    /// Builds every package. Reports and skips those that this machine cannot build.
     public void buildAll() throws IOException {
         Files.createDirectories(to);
         Path work = Files.createTempDirectory(to, "work");
@@ -74,7 +74,7 @@ public final class Packager {
             Files.writeString(
                     program.resolve(ThirdPartyNotices.FILE),
                     ThirdPartyNotices.of(checkout, program.resolve("lib")));
-            // The manual, and what a monitoring system takes; they lie as in the checkout, since
+            // The manual and the monitoring files keep the layout of the checkout, because the
             // pages link to each other.
             for (String name : List.of("docs", "ops")) {
                 copy(checkout.resolve(name), program.resolve(name));
@@ -159,7 +159,7 @@ public final class Packager {
         reportArtifact(file);
     }
 
-    /// What the image starts.
+    /// Returns the execution parameters of the image.
     private static Map<String, Object> imageConfig() {
         Map<String, Object> ports = new LinkedHashMap<>();
         PORTS.forEach(port -> ports.put(port + "/tcp", Map.of()));
@@ -203,7 +203,7 @@ public final class Packager {
         return name.contains("mac") ? "macos" : name.split(" ")[0];
     }
 
-    /// By the name that Debian and containers share.
+    /// Returns the architecture name that both Debian and OCI use.
     private static String architecture() {
         String name = System.getProperty("os.arch");
         return name.equals("aarch64") ? "arm64" : name.equals("x86_64") ? "amd64" : name;

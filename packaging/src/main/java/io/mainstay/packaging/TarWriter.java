@@ -22,10 +22,11 @@ import java.util.Map;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
-/// Writes a [PackageFileTree] as a tar archive. The same files give the same bytes.
+/// Writes a [PackageFileTree] as a reproducible tar archive: the same files give the same bytes.
 final class TarWriter {
 
-    /// Of every file: start caches are taken only beside jars of the time that they were made with.
+    /// The modification time of every file. An AOT cache is valid only if the jars have the time
+    /// that they had when it was created.
     static final Instant MODIFIED_TIME = Instant.parse("2026-01-01T00:00:00Z");
 
     private TarWriter() {}
@@ -36,7 +37,7 @@ final class TarWriter {
         }
     }
 
-    /// Six is what gzip takes; less for those who only try a package.
+    /// The default level 6 is gzip's. A lower level speeds up test builds.
     static OutputStream gzip(OutputStream to) throws IOException {
         int level = Integer.getInteger("mainstay.package.compression", 6);
         return new BufferedOutputStream(
@@ -48,7 +49,7 @@ final class TarWriter {
                 1 << 16);
     }
 
-    /// @param prefix in front of all names
+    /// @param prefix prepended to all names
     /// @param to left open
     static void write(PackageFileTree tree, String prefix, OutputStream to) throws IOException {
         TarArchiveOutputStream out = new TarArchiveOutputStream(to, StandardCharsets.UTF_8.name());

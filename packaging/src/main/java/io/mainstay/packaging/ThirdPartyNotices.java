@@ -49,7 +49,7 @@ final class ThirdPartyNotices {
         List<Row> table = table(licenses.resolve(TABLE));
         StringBuilder list = new StringBuilder(INTRODUCTION);
         Set<String> standard = new TreeSet<>();
-        // Titles by text, since related jars contain the same files.
+        // Titles keyed by text, because related jars contain the same files.
         Map<String, List<String>> contained = new LinkedHashMap<>();
         for (Path jar : thirdPartyJars(lib)) {
             String name = jar.getFileName().toString();

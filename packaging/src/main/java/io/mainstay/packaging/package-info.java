@@ -1,7 +1,9 @@
-/// Makes what people install from what the build made: an archive, a Debian package and an image for containers, all of the same files.
+/// Builds the release packages from the build output: a tar archive, a Debian package and a
+/// container image, all with the same files.
 ///
-/// Start with [io.mainstay.packaging.Packager]. Every format is written here and needs no tool but the JDK's `jlink`. What goes into the packages as it
-/// is lies beside the Java sources, in `program` and `debian`.
+/// Start with [io.mainstay.packaging.Packager]. This package writes every format itself and needs
+/// no tool except the JDK's `jlink`. Files that are packaged unchanged are in `program` and
+/// `debian`, next to the Java sources.
 @NullMarked
 package io.mainstay.packaging;
 

@@ -22,7 +22,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The chart only fills values into the manifests, so those for `kubectl` are the chart with its defaults. With `-Dmainstay.write-docs=true` they are written.
+/// The chart only substitutes values, so the `kubectl` manifests must equal the chart rendered with
+/// its defaults. `-Dmainstay.write-docs=true` regenerates them.
 class ChartTest {
 
     private static final Path CHART = Path.of("helm/mainstay");
@@ -84,7 +85,8 @@ class ChartTest {
                         "StatefulSet");
     }
 
-    /// Ports over TLS need a certificate, and that of other nodes an invitation: whoever sets them up opens them.
+    /// TLS ports need a certificate, and the inter-node port needs an invitation. The operator who
+    /// configures them also exposes them.
     @Test
     void everyDocumentedPortIsExposedInEveryContainer() throws IOException {
         Pattern row = Pattern.compile("\\| `([a-z0-9-]+)\\.port` \\| `(\\d+)` .*");
@@ -105,7 +107,7 @@ class ChartTest {
                 .contains(ports.stream().map(port -> "port: " + port + ", target").toList());
     }
 
-    /// By helm itself, as users do it.
+    /// Renders the chart with helm itself, as users do.
     @Test
     void threeNodesGetTheSeedListAndTheClusterSecret() throws IOException {
         boolean there = helm() != null;

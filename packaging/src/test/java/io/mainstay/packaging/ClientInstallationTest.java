@@ -11,7 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/// `./mainstay install-client` in a fresh checkout, with the Java that the machine has by default, and an application elsewhere that uses what it installed.
+/// Runs `./mainstay install-client` in a fresh checkout with the machine's default Java, then
+/// builds an external application against the installed artifacts.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ClientInstallationTest {
 
@@ -55,7 +56,8 @@ class ClientInstallationTest {
         assertThat(application.resolve("target/shop-1.jar")).exists();
     }
 
-    /// The user's own repository by links, but for our artifacts: those of the test must not reach other builds.
+    /// Links to the user's Maven repository, except for our artifacts: those that the test installs
+    /// must not leak into other builds.
     private Path repository() throws IOException {
         Path own = Path.of(System.getProperty("user.home"), ".m2", "repository");
         Path repository = Files.createDirectories(directory.resolve("repository"));
@@ -77,7 +79,7 @@ class ClientInstallationTest {
         }
     }
 
-    /// Without the Java of the build: that of the machine is taken.
+    /// Uses the machine's default Java instead of the build's.
     private static void sh(Path directory, String command) throws IOException {
         ExternalCommandRunner.run(
                 "env",

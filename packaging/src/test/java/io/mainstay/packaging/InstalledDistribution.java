@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// A program that was installed, used by somebody who may not write to it.
+/// An installed Mainstay distribution, run by a user without write access to it.
 final class InstalledDistribution {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -26,14 +26,15 @@ final class InstalledDistribution {
     private final List<String> launcher;
     private final Path home;
 
-    /// @param launcher what is typed, with what comes in front of it to be another user
-    /// @param home where that user may write
+    /// @param launcher the launcher command, including any prefix that switches the user
+    /// @param home a directory that this user can write to
     InstalledDistribution(List<String> launcher, Path home) {
         this.launcher = List.copyOf(launcher);
         this.home = home;
     }
 
-    /// What precedes a command so that it runs as the user of this id; nothing where the test itself is no root.
+    /// Returns the command prefix that switches to this uid; empty if the test does not run as
+    /// root.
     static List<String> runAsPrefix(int user) {
         return isRoot()
                 ? List.of("setpriv", "--reuid=" + user, "--regid=" + user, "--clear-groups", "--")
@@ -44,9 +45,9 @@ final class InstalledDistribution {
         return "root".equals(System.getProperty("user.name"));
     }
 
-    /// Runs one command to its end and returns what it printed.
+    /// Runs one command to completion and returns its output.
     ///
-    /// @throws IOException with that text if it fails
+    /// @throws IOException with that output if the command fails
     String run(String... arguments) throws IOException {
         Path out = Files.createTempFile("mainstay", ".out");
         try {
@@ -66,7 +67,7 @@ final class InstalledDistribution {
         }
     }
 
-    /// The variables of all ports that the reference of the configuration knows.
+    /// Returns the environment variables of all ports in the configuration reference.
     private static List<String> ports() throws IOException {
         return Files.readAllLines(Path.of("../docs/configuration.md")).stream()
                 .filter(line -> line.matches("\\| `[a-z0-9-]+\\.port` \\|.*"))
@@ -113,7 +114,7 @@ final class InstalledDistribution {
                         .directory(home.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(out.toFile());
-        // Nobody's Java, and nothing that a shell of the build has set.
+        // Clear the environment: no external Java, and no variables from the build's shell.
         Map<String, String> variables = process.environment();
         variables.clear();
         variables.put("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
@@ -121,7 +122,7 @@ final class InstalledDistribution {
         return process.start();
     }
 
-    /// A node that runs.
+    /// A running node.
     record Node(Process process, Path log, int http, int eureka, int amqp)
             implements AutoCloseable {
 
@@ -153,7 +154,7 @@ final class InstalledDistribution {
             }
         }
 
-        /// SIGTERM; returns what it ended with and removes the log.
+        /// Sends SIGTERM, deletes the log and returns the exit code.
         int stop() throws IOException {
             process.destroy();
             try {

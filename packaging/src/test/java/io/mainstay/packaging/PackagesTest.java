@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Makes all packages, installs each in a folder far from the checkout, and uses it with stock clients as a user who may not write to it.
+/// Builds all packages, installs each outside the checkout, and runs it with stock clients as a
+/// user without write access to it.
 ///
-/// The data directory that is upgraded was made by commit `aff6185`: its queue `orders` has three messages, and an instance of `BILLING` is registered.
+/// The data directory for the upgrade test was written by commit `aff6185`. Its queue `orders` has
+/// three messages, and one instance of `BILLING` is registered.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class PackagesTest {
 
@@ -71,7 +73,7 @@ class PackagesTest {
         }
     }
 
-    /// Missing tools skip a test on a person's machine, and fail it where everything is checked.
+    /// A missing tool skips the test on a developer's machine, and fails it in a full check.
     private static void requireTool(boolean available, String what) {
         if (!available && "true".equals(System.getenv("MAINSTAY_CI"))) {
             throw new IllegalStateException("needed: " + what);
@@ -92,7 +94,7 @@ class PackagesTest {
         }
     }
 
-    /// A folder of `user`, and nobody else's.
+    /// Creates a directory that is private to `user`.
     private static Path home(String name, int user) throws IOException {
         Path home = Files.createDirectories(workDirectory.resolve(name));
         chown(home, user);
@@ -130,7 +132,7 @@ class PackagesTest {
         InstalledDistribution mainstay = new InstalledDistribution(launcherCommand(UNPRIVILEGED_UID, link), home);
 
         assertThat(mainstay.run("--version")).startsWith("mainstay " + version + " (");
-        // Ends with an error if the start cache cannot be used.
+        // Makes the JVM fail if it cannot use the AOT cache.
         Map<String, String> strict = Map.of("MAINSTAY_JAVA_OPTS", "-XX:AOTMode=on");
         try (Node node = mainstay.start(strict, "start", "--data", "data")) {
             StockClientChecks.eureka(node);
@@ -184,7 +186,7 @@ class PackagesTest {
         assertThat(data.resolve("identity")).exists();
     }
 
-    /// What dpkg and useradd expect to find.
+    /// Creates the minimal root file system that dpkg and useradd need.
     private static Path emptySystem() throws IOException {
         Path root = workDirectory.resolve("root");
         for (String directory : List.of("etc", "var/lib/dpkg/info", "var/lib/dpkg/updates")) {
@@ -198,7 +200,7 @@ class PackagesTest {
         return root;
     }
 
-    /// One with a file that this version does not have.
+    /// Builds an older package with a file that this version does not have.
     private static Path earlierPackage() throws IOException {
         Path program = Files.createDirectories(workDirectory.resolve("earlier/lib")).getParent();
         Files.writeString(program.resolve("lib/only-in-0.1.0.jar"), "");
@@ -252,7 +254,7 @@ class PackagesTest {
                                         .formatted(root, user, root),
                                 "sh"),
                         workDirectory);
-        // As the image's configuration sets them, but reached from this machine only.
+        // The image's environment, but bound to loopback.
         Map<String, String> environment =
                 Map.of(
                         "MAINSTAY_DATA_DIR", "/data",
@@ -266,7 +268,7 @@ class PackagesTest {
         }
     }
 
-    /// Those that every engine gives a container, as it does /proc.
+    /// Creates the device files that every container engine provides, like /proc.
     private static void createDevices(Path root) throws IOException {
         Files.createDirectories(root.resolve("proc"));
         Path directory = Files.createDirectories(root.resolve("dev"));

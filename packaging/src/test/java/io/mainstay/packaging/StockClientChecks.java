@@ -16,12 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 
-/// What an application does that knows nothing of Mainstay.
+/// Smoke checks with unmodified Eureka and RabbitMQ clients.
 final class StockClientChecks {
 
     private StockClientChecks() {}
 
-    /// Registers by Eureka's REST protocol and is found.
+    /// Registers an instance over Eureka's REST protocol and looks it up.
     static void eureka(Node node) throws IOException {
         String instance =
                 """
@@ -35,7 +35,7 @@ final class StockClientChecks {
                 .contains("\"instanceId\":\"one\"");
     }
 
-    /// Publishes to a queue of its own with confirms, and reads it back.
+    /// Publishes to a new queue with confirms, and reads the messages back.
     static void amqp(Node node, String user, String password) throws IOException {
         try (Connection connection = connection(node, user, password);
                 Channel channel = connection.createChannel()) {
@@ -53,7 +53,7 @@ final class StockClientChecks {
         }
     }
 
-    /// What waits in a queue, taken out of it.
+    /// Consumes and returns all ready messages of a queue.
     static List<String> drain(Node node, String queue) throws IOException {
         try (Connection connection = connection(node, "guest", "guest");
                 Channel channel = connection.createChannel()) {

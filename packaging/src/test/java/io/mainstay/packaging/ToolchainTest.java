@@ -25,7 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/// Runs `./mainstay` on a machine without a JDK 25 and Maven. A local server plays their makers.
+/// Runs `./mainstay` on a machine without JDK 25 and Maven. A local server stands in for the
+/// vendors' download sites.
 class ToolchainTest {
 
     private static final List<String> BASE_TOOLS =

@@ -1,9 +1,9 @@
 package io.mainstay.platform;
 
-/// The two times there are.
+/// Provides wall-clock time and monotonic time.
 ///
-/// Deadlines, leases and delays are measured with [#nanoTime()] only, so that a clock set by hand or by NTP
-/// expires nothing. [#wallMs()] is for people and for time stamps that leave the process.
+/// Deadlines, leases and delays use only [#nanoTime()], so that a manual or NTP clock adjustment
+/// expires nothing. [#wallMs()] is for display and for timestamps that leave the process.
 public interface Clock {
 
     /// Unix time in milliseconds. May jump in either direction.

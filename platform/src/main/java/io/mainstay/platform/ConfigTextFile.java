@@ -7,14 +7,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A file that somebody wrote and names in a setting; read at a start, never written.
+/// Reads a user-written text file that a setting refers to. It is read at startup and never
+/// written.
 public final class ConfigTextFile {
 
     private ConfigTextFile() {}
 
-    /// Its text without a byte order mark.
+    /// Returns the UTF-8 content without a byte order mark.
     ///
-    /// @throws IOException with a sentence that names the file
+    /// @throws IOException with a message that names the file
     public static String read(Path file) throws IOException {
         byte[] bytes;
         try {

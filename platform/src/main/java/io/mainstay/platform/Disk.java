@@ -5,10 +5,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Files below one data directory. Names are relative paths with `/`, made by us and never by a stranger.
+/// The files under one data directory. Names are relative paths with `/`, and never come from
+/// untrusted input.
 ///
-/// The simulated disk loses on a power cut what was not synced: bytes without [File#sync()], and names without
-/// [#syncDirectory(String)].
+/// On a power failure, the simulated disk loses whatever was not synced: data without
+/// [File#sync()], and directory entries without [#syncDirectory(String)].
 public interface Disk {
 
     /// Opens for reading and writing; creates the file (and its directories) if `create`.
@@ -16,33 +17,38 @@ public interface Disk {
 
     boolean exists(String name) throws IOException;
 
-    /// Names of the files (not directories) directly in `directory`, sorted; empty if there is no such directory.
+    /// Names of the files (not directories) directly in `directory`, sorted; empty if there is no
+    /// such directory.
     List<String> list(String directory) throws IOException;
 
     void delete(String name) throws IOException;
 
-    /// Atomic replacement; durable after [#syncDirectory(String)] of both directories.
+    /// Renames a file and atomically replaces the target. Durable after [#syncDirectory(String)] of
+    /// both directories.
     void rename(String from, String to) throws IOException;
 
     void syncDirectory(String directory) throws IOException;
 
-    /// Bytes that this process may still write.
+    /// Returns the free space available to this process.
     long usableBytes() throws IOException;
 
-    /// Bytes of the file system.
+    /// Returns the size of the file system.
     long totalBytes() throws IOException;
 
-    /// Takes the directory for this process until closed; `null` if another process holds it.
+    /// Locks the directory for this process until the result is closed. Returns `null` if another
+    /// process holds the lock.
     @org.jspecify.annotations.Nullable
     Closeable tryLock(String name) throws IOException;
 
-    /// Where `name` is, for people.
+    /// Returns the location of `name`, for messages.
     String describe(String name);
 
-    /// One open file. Positions are bytes from its start. Reads and [#sync()] may run beside one writer.
+    /// An open file. Positions are byte counts from its start. Reads and [#sync()] may run
+    /// concurrently with one writer.
     ///
-    /// Used by threads of [Threads] only, once a node runs: whoever interrupts a thread in one of these calls closes the file for all. An interrupt that was
-    /// pending before does no harm.
+    /// In a running node, only threads from [Threads] may use it, because interrupting a thread
+    /// inside one of these calls closes the file for all users. An interrupt that was already
+    /// pending is harmless.
     interface File extends Closeable {
 
         /// Writes all remaining bytes at `position`.
@@ -51,7 +57,7 @@ public interface Disk {
         /// Reads until `target` is full or the file ends; returns the bytes read (0 at the end).
         int read(ByteBuffer target, long position) throws IOException;
 
-        /// Whether a read of these bytes would not wait for the disk at this moment; false if that is not known.
+        /// Whether these bytes are currently in the page cache; false if unknown.
         default boolean isInMemory(long position, int bytes) {
             return false;
         }
@@ -60,16 +66,19 @@ public interface Disk {
 
         void truncate(long size) throws IOException;
 
-        /// Makes an empty file `bytes` long and takes the space, but writes nothing: it is read as zeros. A sync of what is written there takes longer than where
-        /// something was written before.
+        /// Allocates `bytes` for an empty file without writing them; they read as zeros. Syncing
+        /// the first write to such a range is slower than syncing an overwrite.
         ///
-        /// @return false if this disk cannot, or has no room: nothing happened
+        /// @return false if the disk does not support this or lacks the space; the file is then
+        ///     unchanged
         boolean reserve(long bytes) throws IOException;
 
-        /// `fdatasync`: all bytes written before the call are durable on return. An exception means that nothing may be
-        /// assumed about any byte since the last sync that succeeded, and that trying again proves nothing: Linux calls the pages
-        /// clean that it could not write, and reads serve them until the machine starts anew, also to later processes. Only bytes that are
-        /// written again are synced again.
+        /// Calls `fdatasync`: all bytes written before the call are durable on return.
+        ///
+        /// After an exception, the state of all bytes written since the last successful sync is
+        /// unknown, and a successful retry proves nothing. Linux marks the unwritten pages as clean
+        /// and serves them to readers, including later processes, until a reboot. Only bytes that
+        /// are rewritten are synced again.
         void sync() throws IOException;
 
         @Override

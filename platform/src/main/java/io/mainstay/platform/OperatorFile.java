@@ -7,12 +7,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A file that an operator keeps, outside of the data directory: read as a whole, and looked at again from time to time.
+/// A file that the operator maintains outside the data directory. It is read whole and polled for
+/// changes.
 public record OperatorFile(Path path) {
 
-    /// Its content.
+    /// Reads the whole file.
     ///
-    /// @throws IOException if it is absent, cannot be read, or is larger than `maxBytes`
+    /// @throws IOException if it is missing, unreadable, or larger than `maxBytes`
     public byte[] read(int maxBytes) throws IOException {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(maxBytes + 1);
@@ -27,21 +28,21 @@ public record OperatorFile(Path path) {
         return Files.isDirectory(path);
     }
 
-    /// What is in a folder, in the order of names.
+    /// Lists the entries of this directory, sorted by name.
     ///
-    /// @throws IOException if it is none, or cannot be read
+    /// @throws IOException if this is not a directory, or is unreadable
     public List<OperatorFile> list() throws IOException {
         try (Stream<Path> entries = Files.list(path)) {
             return entries.sorted().map(OperatorFile::new).toList();
         }
     }
 
-    /// Another one in the same folder.
+    /// Returns another file in the same directory.
     public OperatorFile sibling(String name) {
         return new OperatorFile(path.resolveSibling(name));
     }
 
-    /// Changes when the file does; empty while it is absent.
+    /// Returns a value that changes when the file changes; empty while the file is missing.
     public String changeStamp() {
         try {
             return Files.getLastModifiedTime(path) + "/" + Files.size(path);

@@ -2,11 +2,10 @@ package io.mainstay.platform;
 
 import java.util.random.RandomGenerator;
 
-/// Everything of the outside world that a part may touch, given to it when it is made.
+/// The environment that a component may access, injected when the component is created.
 ///
-/// @param clock wall and monotonic time
-/// @param random seeded in a simulation; never used for secrets (those take `SecureRandom` through
-///     [Secrets])
-/// @param disk files below one data directory
-/// @param threads named threads and periodic work
+/// @param clock wall-clock and monotonic time
+/// @param random seeded in a simulation; never used for secrets, which come from [Secrets]
+/// @param disk the files under one data directory
+/// @param threads named threads and periodic tasks
 public record Platform(Clock clock, RandomGenerator random, Disk disk, Threads threads) {}

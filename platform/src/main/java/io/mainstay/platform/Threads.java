@@ -3,22 +3,25 @@ package io.mainstay.platform;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/// Named threads and periodic work; the simulation runs both on its one thread in virtual time.
+/// Starts named threads and periodic tasks. The simulation runs both on its single thread in
+/// virtual time.
 ///
-/// Nobody interrupts a thread that was started here: an interrupt closes the file that the thread is reading, under everybody else who uses it.
+/// Never interrupt a thread that was started here. An interrupt closes the file that the thread is
+/// reading, for all its other users too.
 public interface Threads {
 
-    /// Starts a platform thread. It is a daemon: the process ends by its shutdown order, not by waiting for threads.
+    /// Starts a platform thread. It is a daemon, because the process exits through its shutdown
+    /// sequence, not by waiting for threads.
     Handle start(String name, Runnable body);
 
-    /// Calls `work` every `period` on a thread of its own until closed. A late call is not made up for. An exception is
-    /// logged under `name` and the next call still comes.
+    /// Calls `work` every `period` on a dedicated thread until closed. Missed calls are not made
+    /// up. An exception is logged under `name` and does not stop later calls.
     Handle every(String name, Duration period, Runnable work);
 
-    /// As the other one, but only every `idle` as long as the last call said that there is nothing
-    /// to do. Whoever has something to do [hurries][Ticker#wakeUp] it.
+    /// Calls `work` every `period` while it is busy, and only every `idle` otherwise. A producer of
+    /// new work calls [Ticker#wakeUp].
     ///
-    /// @param work returns whether it is to be called again after `period`
+    /// @param work returns whether it should be called again after `period`
     default Ticker every(String name, Duration period, Duration idle, BooleanSupplier work) {
         Handle always =
                 every(
@@ -38,21 +41,22 @@ public interface Threads {
         };
     }
 
-    /// A virtual thread for blocking administrative work.
+    /// Starts a virtual thread for blocking administrative work.
     Handle startVirtual(String name, Runnable body);
 
-    /// A started thread or periodic work.
+    /// A handle to a started thread or periodic task.
     interface Handle extends AutoCloseable {
-        /// Waits up to ten seconds for its end. Periodic work is not called again; a thread must have been told by its owner, by a flag or a last piece of
-        /// work.
+        /// Waits up to ten seconds for the thread to finish. A periodic task is not called again.
+        /// The owner of a plain thread must already have signaled it to stop, with a flag or a
+        /// final task.
         @Override
         void close();
     }
 
-    /// Periodic work that rests when there is none.
+    /// A periodic task that slows down while it is idle.
     interface Ticker extends Handle {
 
-        /// The next call comes within the short period. Cheap, any thread.
+        /// Schedules the next call within the short period. Cheap, and callable on any thread.
         void wakeUp();
     }
 }

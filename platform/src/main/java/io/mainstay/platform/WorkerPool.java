@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/// Threads that do what may block, in the order in which it came: reads of the disk, as a rule. Who submits bounds what waits here.
+/// A fixed pool of threads that runs blocking tasks, typically disk reads, in submission order. The
+/// queue is unbounded, so callers must limit their pending tasks.
 public final class WorkerPool implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
@@ -18,7 +19,7 @@ public final class WorkerPool implements AutoCloseable {
     private final List<Threads.Handle> running = new ArrayList<>();
     private volatile boolean closing;
 
-    /// @param name of the threads, before their number
+    /// @param name the prefix of the thread names, followed by a number
     public WorkerPool(Threads threads, String name, int count) {
         this.name = name;
         for (int i = 1; i <= count; i++) {
@@ -45,7 +46,7 @@ public final class WorkerPool implements AutoCloseable {
         }
     }
 
-    /// Waits for the tasks that have begun; those that wait are dropped.
+    /// Waits for the running tasks, and drops the queued ones.
     @Override
     public void close() {
         closing = true;

@@ -1,7 +1,8 @@
-/// Clock, randomness, files, sockets and threads: the real ones, and in `sim` the simulated ones.
+/// Abstractions of the clock, randomness, files, sockets and threads, with real implementations
+/// and, in `sim`, simulated ones.
 ///
-/// Nothing outside this module calls `System.nanoTime`, `new Thread`, `new Random` or
-/// `FileChannel.open`; so a test can replace them all. Start with [Platform].
+/// No code outside this module calls `System.nanoTime`, `new Thread`, `new Random` or
+/// `FileChannel.open`, so a test can replace them all. Start with [Platform].
 @NullMarked
 package io.mainstay.platform;
 

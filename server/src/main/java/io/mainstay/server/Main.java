@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 
 import java.util.Set;
 
-/// The program: `mainstay COMMAND`.
+/// The entry point of `mainstay COMMAND`.
 @Command(
         name = "mainstay",
         description = "The backbone of a microservice system in one program.",
@@ -55,7 +55,7 @@ import java.util.Set;
         })
 public final class Main implements Runnable {
 
-    /// Commands that look at the others.
+    /// Commands that inspect the other commands.
     private static final Set<String> NEED_FULL_TREE = Set.of("completion", "complete-names", "doctor");
 
     @Option(
@@ -73,18 +73,18 @@ public final class Main implements Runnable {
 
     private Main() {}
 
-    /// The whole tree of commands.
+    /// Builds the full command tree.
     public static CommandLine commandLine(NodeStarter starter) {
         return CliErrorHandlers.install(commands(starter, null).root());
     }
 
-    /// As much of the tree as `arguments` need.
+    /// Builds only the part of the command tree that `arguments` need.
     static CommandLine commandLine(NodeStarter starter, String... arguments) {
         if (arguments.length == 0 || NEED_FULL_TREE.contains(arguments[0])) {
             return commandLine(starter);
         }
         CommandTree partial = commands(starter, arguments[0]);
-        // A word that is no command is answered with those that are near it.
+        // An unknown command needs the full tree, to suggest similar commands.
         boolean option = arguments[0].equals("--version") || arguments[0].equals("-V");
         return partial.isEmpty() && !option ? commandLine(starter) : CliErrorHandlers.install(partial.root());
     }
@@ -123,7 +123,7 @@ public final class Main implements Runnable {
     }
 
     public static void main(String[] arguments) {
-        // Not Node::start, which would load the node for every command.
+        // Not a method reference, which would load the node's classes for every command.
         NodeStarter starter = config -> ServerNode.start(config);
         System.exit(commandLine(starter, arguments).execute(arguments));
     }

@@ -1,4 +1,4 @@
-/// The program `mainstay`: its root command. Start with [io.mainstay.server.Main].
+/// The root command of the `mainstay` program. Start with [io.mainstay.server.Main].
 @NullMarked
 package io.mainstay.server;
 

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 import javax.tools.ToolProvider;
 
-/// The arrows of the house that Maven's module dependencies cannot see.
+/// Checks the package dependencies that Maven's module dependencies cannot enforce.
 class ArrowsTest {
 
     private static final DependencyRules RULES =
@@ -32,7 +32,7 @@ class ArrowsTest {
                             .importPackages("io.mainstay"),
                     "io.mainstay");
 
-    /// A house in which every arrow points the wrong way.
+    /// Sources that violate every rule.
     private static final Map<String, String> VIOLATIONS =
             Map.ofEntries(
                     Map.entry("common.Bytes", "planted.platform.Disk disk;"),

@@ -21,10 +21,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A node whose files are damaged does not start, and says which file it is and what to do.
+/// A node with corrupt files does not start, and reports the file and what to do.
 class CorruptJournalTest {
 
-    /// Those of all heads: others may have the usual ones.
+    /// Overrides the ports of all heads, because other processes may use the default ones.
     private static final List<String> PORTS =
             ServerModules.MAINSTAY.heads().stream()
                     .flatMap(head -> head.ports().stream())

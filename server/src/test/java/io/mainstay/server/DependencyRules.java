@@ -30,12 +30,14 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
-/// The arrows of a house, made from the packages that it has: whoever adds a domain or a head need not name it here.
+/// The rules for dependencies between packages. They are derived from the existing packages, so a
+/// new domain or head need not be listed here.
 ///
-/// Everything directly below the root is a layer of [#LAYERS] or a domain; everything below `head` is a head, but for what heads share.
+/// Every package directly below the root is one of the [#LAYERS] or a domain. Every package below
+/// `head` is a head, except those that heads share.
 final class DependencyRules {
 
-    /// What is no domain.
+    /// The top-level packages that are not domains.
     private static final Set<String> LAYERS =
             Set.of(
                     "common",
@@ -48,16 +50,16 @@ final class DependencyRules {
                     "console",
                     "protocol");
 
-    /// What every head may stand on.
+    /// The packages that every head may depend on.
     private static final Set<String> SHARED_BY_HEADS = Set.of("base", "tcp", "web");
 
-    /// Rooms of a domain that do nothing but compute.
+    /// The subpackages of a domain that only compute, without I/O.
     private static final Set<String> PURE = Set.of("state", "command", "view", "rules");
 
     private final JavaClasses classes;
     private final String root;
 
-    /// @param root package that the layers lie in
+    /// @param root the package that contains the layers
     DependencyRules(JavaClasses classes, String root) {
         this.classes = classes;
         this.root = root;
@@ -75,7 +77,7 @@ final class DependencyRules {
         return found;
     }
 
-    /// Names of the packages directly in that one.
+    /// Returns the names of the direct subpackages of `parent`.
     private SortedSet<String> subpackages(String parent) {
         SortedSet<String> found = new TreeSet<>();
         for (JavaClass type : classes) {
@@ -95,7 +97,7 @@ final class DependencyRules {
         return rule.evaluate(classes).hasViolation();
     }
 
-    /// All rules by their names. Each must find classes that it is about.
+    /// Returns all rules by name. Each rule must match at least one class.
     Map<String, ArchRule> rules() {
         Map<String, ArchRule> rules = new LinkedHashMap<>();
         layers(rules);
@@ -207,7 +209,7 @@ final class DependencyRules {
                     slices().matching(root + "." + domain + ".(**)")
                             .should()
                             .beFreeOfCycles()
-                            // What it offers to others may be in any room.
+                            // The types that a domain exports may be in any of its subpackages.
                             .ignoreDependency(
                                     resideInAPackage(root + "." + domain + ".api.."),
                                     DescribedPredicate.alwaysTrue()));
@@ -228,7 +230,8 @@ final class DependencyRules {
         }
     }
 
-    /// `api`, `service` and what else lies directly in the domain and does not only compute are its doors.
+    /// A domain's entry points are `api`, `service` and its other direct subpackages that are not
+    /// pure. The rest is internal.
     private boolean isInternal(JavaClass type) {
         String[] rooms = packagePath(type);
         return rooms.length > 2 || (rooms.length == 2 && PURE.contains(rooms[1]));
@@ -244,7 +247,7 @@ final class DependencyRules {
         return false;
     }
 
-    /// The domain first.
+    /// Returns the package segments, starting with the domain.
     private String[] packagePath(JavaClass type) {
         return type.getPackageName().substring(root.length() + 1).split("\\.");
     }
@@ -268,8 +271,8 @@ final class DependencyRules {
                                                 root + ".kernel..",
                                                 root + ".head..",
                                                 root + ".server.node..")))
-                // The engine's constructor takes a java.util.Random; it is made from the
-                // platform's.
+                // The raft engine's constructor takes a java.util.Random, which is derived from the
+                // platform's random source.
                 .and()
                 .doNotHaveSimpleName("EngineAccess")
                 .should()

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The launcher gives some commands to a small program: it must know them, and they must be the same in the whole one.
+/// The launcher delegates some commands to a smaller program. That program must have them, and they
+/// must be the same as in the full program.
 class LauncherTest {
 
     private static final Path LAUNCHER = Path.of("../packaging/src/main/program/bin/mainstay");
@@ -50,7 +51,7 @@ class LauncherTest {
                 .containsAll(given);
     }
 
-    /// What the launcher would start, or why it does not.
+    /// Returns the command that the launcher would run, or its error message.
     private static String launchedCommand(Path program, String collector) throws Exception {
         return launchedCommand(program, collector, List.of("start"));
     }

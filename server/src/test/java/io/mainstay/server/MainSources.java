@@ -9,7 +9,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Finds the Java sources of the server and its clients, for checks that class files cannot answer.
+/// Finds the Java sources of the server and its clients, for checks that class files do not
+/// support.
 public final class MainSources {
 
     static final Path CLIENTS = Path.of("..", "client");
@@ -38,7 +39,8 @@ public final class MainSources {
         return found;
     }
 
-    /// Returns all files below `src/main/java`, sorted. Skips build output, which changes meanwhile.
+    /// Returns all files below `src/main/java`, sorted. Skips build output, which changes
+    /// meanwhile.
     public static List<Path> all() throws IOException {
         List<Path> found = new ArrayList<>();
         for (String module : MODULES) {

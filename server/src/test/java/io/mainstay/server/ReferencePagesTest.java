@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/// The pages under `docs` that are made from the program. With `-Dmainstay.write-docs=true` they are written.
+/// Checks the generated pages under `docs`. `-Dmainstay.write-docs=true` rewrites them.
 class ReferencePagesTest {
 
     private static final Path DOCS = Path.of("..", "docs");

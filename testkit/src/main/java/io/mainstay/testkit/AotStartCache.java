@@ -15,11 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A cache of loaded and linked classes, as `./mainstay` makes one: with it the start of a node or a command takes half the CPU, and tests start a
-/// hundred.
+/// An AOT cache of loaded and linked classes, like the one that `./mainstay` creates. It halves the
+/// CPU time of starting a node or a command, and the tests start about a hundred.
 ///
-/// Who asks first makes it, at the path that the system property `mainstay.start-cache` names; without the property, and where the class path has
-/// folders, of which the JVM makes no cache, there is none.
+/// The first caller creates it at the path in the system property `mainstay.start-cache`. There is
+/// no cache if the property is not set, or if the class path contains directories, which the JVM
+/// cannot cache.
 public final class AotStartCache {
     private static final String PROPERTY = "mainstay.start-cache";
     private static final Duration CREATE_TIMEOUT = Duration.ofMinutes(2);
@@ -27,7 +28,8 @@ public final class AotStartCache {
 
     private AotStartCache() {}
 
-    /// Flags for a program of ours that runs with [JavaProcess#sameClasspath()]; empty without a cache.
+    /// Returns the JVM flags for a Mainstay program that runs with [JavaProcess#sameClasspath()];
+    /// empty without a cache.
     public static List<String> flags() {
         return FLAGS;
     }
@@ -49,7 +51,8 @@ public final class AotStartCache {
         return List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off", "-Xlog:cds*=off");
     }
 
-    /// When the youngest jar was written; null if there are folders.
+    /// Returns the modification time of the newest jar; null if the class path contains
+    /// directories.
     private static @Nullable FileTime newestJarTime(String classpath) throws IOException {
         FileTime newest = FileTime.fromMillis(0);
         for (String entry : classpath.split(File.pathSeparator)) {
@@ -68,7 +71,7 @@ public final class AotStartCache {
         return Files.exists(cache) && Files.getLastModifiedTime(cache).compareTo(newest) > 0;
     }
 
-    /// Makes it unless another JVM does so at the same time: then waits for that one.
+    /// Creates the cache, or waits for another JVM that is already creating it.
     private static boolean createIfStale(Path cache, String classpath, FileTime newest) throws IOException {
         Path directory = cache.toAbsolutePath().getParent();
         if (directory != null) {

@@ -4,10 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 
-/// Waits for what a test or the demo wants to see. Deadlines are those of a quiet machine; `mainstay.patience` says how many times as long is waited: tests
-/// must not fail since others work beside them.
+/// Polls until a condition holds, for tests and the demo. Deadlines assume an idle machine. The
+/// system property `mainstay.patience` multiplies them, so that tests do not fail on a busy one.
 public final class Conditions {
-    /// How often a condition is looked at: often enough to time it to a few hundredths of a second.
+    /// Short enough to time a condition to a few hundredths of a second.
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /// In tests, a long wait backs off to this interval and leaves the CPU to what it waits for.
@@ -17,13 +17,13 @@ public final class Conditions {
 
     private Conditions() {}
 
-    /// A look at the world that may fail; a failure counts as "not yet" and is told at the deadline.
+    /// Polls for a value. An exception counts as "not yet" and is reported at the deadline.
     @FunctionalInterface
     public interface Probe<T> {
         @Nullable T poll() throws Exception;
     }
 
-    /// A condition that may fail to be looked at.
+    /// A condition whose check may throw.
     @FunctionalInterface
     public interface Condition {
         boolean isMet() throws Exception;
@@ -38,7 +38,7 @@ public final class Conditions {
         return Duration.ofNanos(System.nanoTime() - start);
     }
 
-    /// Waits until `probe` sees something and returns it.
+    /// Waits until `probe` returns a non-null value, and returns that value.
     ///
     /// @throws AssertionError after the deadline, with `description` and the last exception
     public static <T> T awaitValue(String description, Duration deadline, Probe<T> probe) {

@@ -10,9 +10,11 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One instance of the shop of `examples/demo-service`: a stock Spring Cloud application in a JVM of its own.
+/// One instance of the demo shop in `examples/demo-service`: an unmodified Spring Cloud application
+/// in its own JVM.
 public final class DemoServiceProcess implements AutoCloseable {
-    /// Six that start at once beside other work take minutes. One that ends is noticed at once.
+    /// Six instances that start together on a busy machine take minutes. An early exit is detected
+    /// immediately.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(15);
 
     private static final List<String> FLAGS = JavaProcess.quickStartFlags("96m");
@@ -32,17 +34,17 @@ public final class DemoServiceProcess implements AutoCloseable {
         this.process = process;
     }
 
-    /// This client saw an instance come (`present`) or go.
+    /// This client saw an instance appear (`present`) or disappear.
     ///
-    /// @param atMs Unix time of the fetch
-    /// @param id as registered
+    /// @param atMs the Unix time of the fetch
+    /// @param id the registered instance id
     public record DiscoveryEvent(long atMs, String id, boolean present) {}
 
-    /// Starts it; returns at once.
+    /// Starts the service and returns immediately.
     ///
-    /// @param target build folder of the module `examples/demo-service`
-    /// @param name the part it plays: order, inventory, payment or notification
-    /// @param extraArguments further arguments of the application
+    /// @param target the build directory of the module `examples/demo-service`
+    /// @param name the service to run: order, inventory, payment or notification
+    /// @param extraArguments additional application arguments
     public static DemoServiceProcess launch(
             Path java, Path target, Path logs, String name, String eurekaUrl, String... extraArguments) {
         return launch(
@@ -54,18 +56,19 @@ public final class DemoServiceProcess implements AutoCloseable {
                 List.of(extraArguments));
     }
 
-    /// As [#launch], with our starter in place of Eureka's.
+    /// Like [#launch], but with Mainstay's starter instead of Eureka's.
     ///
-    /// @param target build folder of `examples/demo-service-streaming`, or of the older line
-    /// @param grpcPort of a node on loopback
+    /// @param target the build directory of `examples/demo-service-streaming`, or of its variant
+    ///     for the older release line
+    /// @param grpcPort the gRPC port of a node on loopback
     public static DemoServiceProcess launchStreaming(
             Path java, Path target, Path logs, String name, int grpcPort, String... extraArguments) {
         return launchStreaming(java, target, logs, name, "127.0.0.1:" + grpcPort, extraArguments);
     }
 
-    /// As the other, for a cluster.
+    /// Starts a streaming service that connects to a cluster.
     ///
-    /// @param addresses of its nodes, `host:port`, with commas
+    /// @param addresses the nodes as comma-separated `host:port`
     public static DemoServiceProcess launchStreaming(
             Path java, Path target, Path logs, String name, String addresses, String... extraArguments) {
         return launch(
@@ -75,11 +78,11 @@ public final class DemoServiceProcess implements AutoCloseable {
                 name,
                 List.of(
                         "--mainstay.client.addresses=" + addresses,
-                        // Else the host's own name and address; the server listens on loopback
-                        // only.
+                        // The default is the host's own name and address, but the server listens on
+                        // loopback only.
                         "--mainstay.discovery.hostname=127.0.0.1",
                         "--mainstay.discovery.instance-id=${spring.application.name}:${server.port}",
-                        // So that an instance of a service that is new to it is seen soon.
+                        // Discover the instances of new services quickly.
                         "--mainstay.discovery.catalog-interval=500ms"),
                 List.of(extraArguments));
     }
@@ -111,7 +114,7 @@ public final class DemoServiceProcess implements AutoCloseable {
                                 logs.resolve(name + "-" + port + ".log"))));
     }
 
-    /// As registered: `notification:4711`.
+    /// Returns the registered instance id, for example `notification:4711`.
     public String id() {
         return name + ":" + port;
     }
@@ -124,7 +127,7 @@ public final class DemoServiceProcess implements AutoCloseable {
         return process;
     }
 
-    /// Waits until it answers.
+    /// Waits until the service responds.
     public void awaitStarted() {
         Conditions.await(
                 id() + " to respond",
@@ -137,7 +140,7 @@ public final class DemoServiceProcess implements AutoCloseable {
                 });
     }
 
-    /// What this instance saw of the others, oldest first.
+    /// Returns the instance changes that this service has discovered, oldest first.
     public List<DiscoveryEvent> discoveryEvents() throws IOException, InterruptedException {
         List<DiscoveryEvent> events = new ArrayList<>();
         Matcher matcher = EVENT_PATTERN.matcher(TestHttp.get(url() + "/sightings").body());
@@ -151,7 +154,7 @@ public final class DemoServiceProcess implements AutoCloseable {
         return events;
     }
 
-    /// Ids of the instances that it would call now.
+    /// Returns the ids of the instances that this service would call now.
     public Set<String> visibleInstances() throws IOException, InterruptedException {
         Set<String> visible = new TreeSet<>();
         for (DiscoveryEvent event : discoveryEvents()) {

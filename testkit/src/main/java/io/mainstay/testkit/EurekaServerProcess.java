@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A real Spring Eureka server as the peer to compare with, in a JVM of its own.
+/// A real Spring Eureka server in its own JVM, as the reference to compare with.
 public final class EurekaServerProcess implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
 
@@ -17,16 +17,16 @@ public final class EurekaServerProcess implements AutoCloseable {
         this.port = port;
     }
 
-    /// Starts it and waits until it answers.
+    /// Starts the server and waits until it responds.
     ///
-    /// @param target build folder of the module `examples/eureka-peer`
-    /// @param properties Spring properties beside those of its `application.yml`, as `key=value`
+    /// @param target the build directory of the module `examples/eureka-peer`
+    /// @param properties Spring properties in addition to its `application.yml`, as `key=value`
     public static EurekaServerProcess start(
             Path java, Path target, Path log, String... properties) {
         return startOn(ReservedPorts.reserve(), java, target, log, properties);
     }
 
-    /// Starts it on a port of the caller's choice.
+    /// Starts the server on the given port.
     public static EurekaServerProcess startOn(
             int port, Path java, Path target, Path log, String... properties) {
         List<String> arguments = new ArrayList<>();

@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// A TCP proxy on loopback that stands between a client and a node and does what networks do: it cuts,
-/// refuses, holds back, slows down, or swallows everything without a word.
+/// A loopback TCP proxy that injects network faults between a client and a node: it resets,
+/// refuses, stalls or throttles connections, or silently drops all traffic.
 ///
-/// Faults may be combined. Each method returns when its fault is in force; bytes that were on their way
-/// may still arrive. Two virtual threads serve each connection. Receive buffers are small
-/// ([#RECEIVE_BUFFER_BYTES]), so that the sender soon feels that nobody reads.
+/// Faults may be combined. Each method returns when its fault is in effect, but bytes in flight may
+/// still arrive. Two virtual threads serve each connection. Receive buffers are small
+/// ([#RECEIVE_BUFFER_BYTES]), so that the sender sees backpressure quickly.
 public final class FaultProxy implements AutoCloseable {
     /// The kernel may round it up.
     public static final int RECEIVE_BUFFER_BYTES = 64 * 1024;
@@ -40,16 +40,16 @@ public final class FaultProxy implements AutoCloseable {
         this.acceptor = serve(listener);
     }
 
-    /// Starts one on a free port.
+    /// Starts a proxy on a free port.
     ///
-    /// @param targetPort of loopback; a client whose connection cannot be passed on gets an RST
+    /// @param targetPort a loopback port; a client whose connection cannot be forwarded gets an RST
     public static FaultProxy open(int targetPort) {
         return open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), targetPort);
     }
 
-    /// As [#open(int)], at an address of the caller's choice.
+    /// Like [#open(int)], but listens on the given address.
     ///
-    /// @param listenAddress one of loopback's; port 0: a free one
+    /// @param listenAddress a loopback address; port 0 picks a free port
     public static FaultProxy open(InetSocketAddress listenAddress, int targetPort) {
         try {
             return new FaultProxy(listenAddress, targetPort);
@@ -58,32 +58,34 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /// Where clients connect; it stays over [#refuseConnections()] and [#acceptConnections()].
+    /// Returns the port that clients connect to. It stays the same across [#refuseConnections()]
+    /// and [#acceptConnections()].
     public int port() {
         return port;
     }
 
-    /// Connections that are open now.
+    /// Returns the number of open connections.
     public int connections() {
         return connections.size();
     }
 
-    /// Resets all connections (RST to both sides). New ones are served.
+    /// Resets all connections (RST to both sides). New connections are still served.
     public void resetConnections() {
         forEachConnection(ProxiedConnection::reset);
     }
 
-    /// Ends all connections with a FIN to both sides, after what was already passed on. New ones are served.
+    /// Closes all connections with a FIN to both sides, after the bytes that were already
+    /// forwarded. New connections are still served.
     public void closeConnections() {
         forEachConnection(ProxiedConnection::finish);
     }
 
-    /// New connections are refused, as by a port where nobody listens; those that are open go on.
+    /// Refuses new connections, like a port without a listener. Open connections continue.
     public synchronized void refuseConnections() {
         stopListening();
     }
 
-    /// New connections are accepted again.
+    /// Accepts new connections again.
     public synchronized void acceptConnections() {
         if (closed || !listener.isClosed()) {
             return;
@@ -96,14 +98,14 @@ public final class FaultProxy implements AutoCloseable {
         acceptor = serve(listener);
     }
 
-    /// From now on all that comes is swallowed, on open and on new connections, in both directions, a FIN
-    /// and an RST too: no side learns that the other is out of reach.
+    /// Silently drops all traffic from now on, including FIN and RST, in both directions and on
+    /// both open and new connections. Neither side learns that the other is unreachable.
     public void halfOpen() {
         halfOpen = true;
         forEachConnection(ProxiedConnection::blackhole);
     }
 
-    /// Ends [#halfOpen()]: connections of which something may be lost are reset, new ones are served.
+    /// Ends [#halfOpen()]: resets the connections that may have lost data, and serves new ones.
     public void heal() {
         halfOpen = false;
         forEachConnection(
@@ -114,19 +116,19 @@ public final class FaultProxy implements AutoCloseable {
                 });
     }
 
-    /// Nothing is passed on, neither bytes nor a FIN; nothing is lost.
+    /// Stops forwarding bytes and FINs, without losing any.
     public void stall() {
         gate.pause();
     }
 
-    /// Ends [#stall()]: what was held is delivered, in order.
+    /// Ends [#stall()]: delivers the buffered data in order.
     public void resume() {
         gate.resume();
     }
 
-    /// What each connection may carry towards its client, as if the client read slowly.
+    /// Throttles each connection towards its client, as if the client read slowly.
     ///
-    /// @param bytes 1 or more; 0: no limit
+    /// @param bytes the rate; 0 for no limit
     public void bytesPerSecond(int bytes) {
         gate.bytesPerSecond(bytes);
     }
@@ -165,7 +167,7 @@ public final class FaultProxy implements AutoCloseable {
             try {
                 client = from.accept();
             } catch (IOException e) {
-                return; // refuse() or close()
+                return; // refuseConnections() or close()
             }
             Thread.ofVirtual().start(() -> connect(client));
         }
@@ -174,7 +176,8 @@ public final class FaultProxy implements AutoCloseable {
     private void connect(Socket client) {
         ProxiedConnection connection =
                 new ProxiedConnection(client, target, gate, connections::remove);
-        // Known first, then asked: a fault that comes in between finds the connection in the set.
+        // Register first, then check the flags, so that a concurrent fault finds the connection in
+        // the set.
         connections.add(connection);
         boolean isClosed;
         synchronized (this) {
@@ -193,7 +196,8 @@ public final class FaultProxy implements AutoCloseable {
     private void stopListening() {
         try {
             listener.close();
-            // The kernel takes connections until the thread that accepts has let the socket go.
+            // The kernel keeps accepting connections until the acceptor thread has released the
+            // socket.
             acceptor.join();
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot close the listener", e);

@@ -10,22 +10,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A program in a JVM of its own. Its output goes to a file, so that it never waits for a reader.
+/// A program in its own JVM. Its output goes to a file, so that it never blocks on a reader.
 ///
-/// Whatever happens to the test, a process that was not closed ends with the JVM that started it.
+/// A process that was not closed is killed when the JVM that started it exits, whatever happens to
+/// the test.
 public final class JavaProcess implements AutoCloseable {
     private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration THREAD_DUMP_TIMEOUT = Duration.ofSeconds(20);
 
-    /// How to start it.
+    /// The launch parameters.
     ///
-    /// @param name for people and for messages
-    /// @param java the `java` program
-    /// @param flags of the JVM
-    /// @param classpath as `-cp` takes it
-    /// @param main class
-    /// @param arguments of the program
-    /// @param log output and errors, appended
+    /// @param name the display name, for messages
+    /// @param java the `java` executable
+    /// @param flags the JVM flags
+    /// @param classpath the value of `-cp`
+    /// @param main the main class
+    /// @param arguments the program arguments
+    /// @param log the file to which standard output and standard error are appended
     public record Command(
             String name,
             Path java,
@@ -51,7 +52,7 @@ public final class JavaProcess implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /// The `java` that runs this JVM.
+    /// Returns the `java` executable of this JVM.
     public static Path sameJava() {
         return Path.of(System.getProperty("java.home"), "bin", "java");
     }
@@ -71,7 +72,7 @@ public final class JavaProcess implements AutoCloseable {
                 "-Djava.net.preferIPv4Stack=true");
     }
 
-    /// The class path of this JVM without folders of test classes.
+    /// Returns the class path of this JVM without the directories of test classes.
     public static String sameClasspath() {
         List<String> entries = new ArrayList<>();
         for (String entry :
@@ -83,7 +84,8 @@ public final class JavaProcess implements AutoCloseable {
         return String.join(java.io.File.pathSeparator, entries);
     }
 
-    /// The class path of a module's build folder: `classes`, and what `classpath.txt` lists or, without it, every jar of `lib`.
+    /// Returns the class path of a module's build directory: `classes`, plus the entries of
+    /// `classpath.txt` or, if that is missing, every jar in `lib`.
     public static String classpathOf(Path target) {
         Path list = target.resolve("classpath.txt");
         try {
@@ -131,12 +133,12 @@ public final class JavaProcess implements AutoCloseable {
         return process.isAlive();
     }
 
-    /// Exit code of an ended process.
+    /// Returns the exit code of a process that has exited.
     public int exitCode() {
         return process.exitValue();
     }
 
-    /// All that it has said so far.
+    /// Returns all output so far.
     public String log() {
         try {
             return Files.exists(command.log())
@@ -147,7 +149,7 @@ public final class JavaProcess implements AutoCloseable {
         }
     }
 
-    /// The same, with what its threads do at this moment if it still runs.
+    /// Returns all output so far, with a thread dump if the process is still running.
     String logWithThreadDump() {
         if (!isAlive()) {
             return log();
@@ -155,7 +157,7 @@ public final class JavaProcess implements AutoCloseable {
         int before = log().length();
         signal("QUIT");
         try {
-            // The last line of such a list.
+            // The last line of a thread dump.
             Conditions.await(
                     "a thread dump",
                     THREAD_DUMP_TIMEOUT,
@@ -166,25 +168,26 @@ public final class JavaProcess implements AutoCloseable {
         return log();
     }
 
-    /// SIGSTOP: it does nothing until [#resume()], and the kernel goes on to take what is sent to it.
+    /// Sends SIGSTOP. The process is frozen until [#resume()], but the kernel still accepts data
+    /// sent to it.
     public void pause() {
         signal("STOP");
     }
 
-    /// SIGCONT after [#pause()].
+    /// Sends SIGCONT after [#pause()].
     public void resume() {
         signal("CONT");
     }
 
-    /// SIGKILL, which ends a paused process, too; gone on return.
+    /// Sends SIGKILL, which also kills a paused process, and waits for the exit.
     public void kill() {
         process.destroyForcibly();
         awaitExit();
     }
 
-    /// SIGTERM; gone on return, by SIGKILL if it does not end in time.
+    /// Sends SIGTERM and waits for the exit. Sends SIGKILL after a timeout.
     ///
-    /// @return whether it ended by itself
+    /// @return whether the process exited without SIGKILL
     public boolean terminate() {
         process.destroy();
         try {
@@ -234,7 +237,7 @@ public final class JavaProcess implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The JVM is on its way down and the hook does its work.
+            // The JVM is shutting down, and the hook is already running.
         }
     }
 }

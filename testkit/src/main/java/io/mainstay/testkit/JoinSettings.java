@@ -4,17 +4,18 @@ import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What lets one more node into the cluster of another, as people are told it.
+/// Obtains the settings with which a new node joins a cluster, through the same API that operators
+/// use.
 public final class JoinSettings {
 
     private static final Pattern TOKEN = Pattern.compile("\"token\"\\s*:\\s*\"([^\"]+)\"");
 
     private JoinSettings() {}
 
-    /// Settings for the next node.
+    /// Requests an invitation and returns the settings for the new node.
     ///
-    /// @param inviter a node of the cluster, or one that is alone yet
-    /// @param address `host:port` at which the next node reaches that one
+    /// @param inviter a node of the cluster, or a standalone node
+    /// @param address the `host:port` at which the new node reaches the inviter
     public static String[] request(NodeProcess inviter, String address)
             throws IOException, InterruptedException {
         TestHttp.Response response =

@@ -13,15 +13,15 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A real node in a JVM of its own, with a data directory that outlives restarts.
+/// A real node in its own JVM, with a data directory that survives restarts.
 ///
-/// All its starts take the same ports, as a node on a server does, so that clients find it again.
+/// Every start uses the same ports, as a production node does, so that clients can reconnect.
 public final class NodeProcess implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
     private static final Pattern UNKNOWN_SETTING = Pattern.compile("there is no setting ([\\w.-]+\\w)");
     static final String MAIN = "io.mainstay.server.Main";
 
-    /// For a node that ends soon: half the CPU of a start.
+    /// Halves the CPU time of a start, for short-lived nodes.
     public static final String C1_ONLY_FLAG = "-XX:TieredStopAtLevel=1";
 
     static final List<String> FLAGS =
@@ -41,7 +41,7 @@ public final class NodeProcess implements AutoCloseable {
     private final String scheme;
     private final String address;
 
-    /// Settings that an earlier program does not know: it has no such part.
+    /// Settings that an earlier release rejects because it lacks their module.
     private final Set<String> unknownSettings = new HashSet<>();
 
     private int httpPort = ReservedPorts.reserve();
@@ -82,17 +82,18 @@ public final class NodeProcess implements AutoCloseable {
 
     /// Starts a node with the class path of this JVM and waits until it is ready.
     ///
-    /// It compiles quickly and not well, because most nodes of tests end soon: that halves the CPU of a start.
+    /// The node uses only the C1 compiler, because most test nodes are short-lived. That halves the
+    /// CPU time of a start.
     ///
-    /// @param home gets `data`, `ready.json` and `node.log`
-    /// @param settings `key=value` pairs, and options of `start` that have no value
+    /// @param home the directory for `data`, `ready.json` and `node.log`
+    /// @param settings `key=value` pairs, and options of `start` that take no value
     public static NodeProcess start(Path home, String... settings) {
         return start(JavaProcess.sameJava(), List.of(), home, settings);
     }
 
-    /// As the first, by another program that starts the same Java.
+    /// Like [#start(Path, String...)], but through a wrapper that launches the same Java.
     ///
-    /// @param extraFlags flags of the JVM
+    /// @param extraFlags additional JVM flags
     public static NodeProcess start(Path java, List<String> extraFlags, Path home, String... settings) {
         List<String> flags = new ArrayList<>(AotStartCache.flags());
         flags.add(C1_ONLY_FLAG);
@@ -100,30 +101,30 @@ public final class NodeProcess implements AutoCloseable {
         return start(java, flags, JavaProcess.sameClasspath(), home, settings);
     }
 
-    /// Starts a node with a class path of the caller's choice and waits until it is ready.
+    /// Starts a node with the given class path and waits until it is ready.
     ///
-    /// @param extraFlags flags of the JVM
+    /// @param extraFlags additional JVM flags
     public static NodeProcess start(
             Path java, List<String> extraFlags, String classpath, Path home, String... settings) {
         return new NodeProcess(java, extraFlags, classpath, home, List.of(settings));
     }
 
-    /// What clients put into `eureka.client.serviceUrl.defaultZone`, with a slash at the end.
+    /// Returns the value for `eureka.client.serviceUrl.defaultZone`, with a trailing slash.
     public String eurekaUrl() {
         return scheme + "://" + address + ":" + eurekaPort + "/eureka/";
     }
 
-    /// As [#eurekaUrl()] with credentials, as Eureka's clients take them.
+    /// Like [#eurekaUrl()], with credentials in the form that Eureka clients accept.
     public String eurekaUrl(String user, String password) {
         return "%s://%s:%s@%s:%d/eureka/".formatted(scheme, user, password, address, eurekaPort);
     }
 
-    /// Base of the admin API and the console, without a slash at the end.
+    /// Returns the base URL of the admin API and the console, without a trailing slash.
     public String httpUrl() {
         return scheme + "://" + address + ":" + httpPort;
     }
 
-    /// Where it serves clients: `127.0.0.1` without the setting `bind`.
+    /// Returns the address for clients: `127.0.0.1` unless `bind` is set.
     public String address() {
         return address;
     }
@@ -182,24 +183,25 @@ public final class NodeProcess implements AutoCloseable {
         return process;
     }
 
-    /// SIGKILL.
+    /// Sends SIGKILL.
     public void kill() {
         process.kill();
     }
 
-    /// SIGTERM; whether it ended by itself.
+    /// Sends SIGTERM, and returns whether the node exited without SIGKILL.
     public boolean terminate() {
         return process.terminate();
     }
 
-    /// Starts it again after [#kill()] or [#terminate()], on the same data and ports; returns when it is ready.
+    /// Restarts the node after [#kill()] or [#terminate()], with the same data and ports. Returns
+    /// when it is ready.
     public Duration restart() {
         long start = System.nanoTime();
         process = launch();
         return Duration.ofNanos(System.nanoTime() - start);
     }
 
-    /// As [#restart()], with the program of another release.
+    /// Like [#restart()], but runs another release.
     public Duration restart(String otherClasspath) {
         classpath = otherClasspath;
         unknownSettings.clear();
@@ -311,7 +313,7 @@ public final class NodeProcess implements AutoCloseable {
         return null;
     }
 
-    /// An error, so that nobody waits on for a process that is gone.
+    /// An `Error`, so that polling stops once the process has exited.
     private static final class EarlyExitError extends AssertionError {
         private static final long serialVersionUID = 1;
 

@@ -6,7 +6,7 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/// One client's connection through a [FaultProxy], with a pump for each direction.
+/// One client connection through a [FaultProxy], with a copy loop for each direction.
 final class ProxiedConnection {
     private final Socket client;
     private final Socket node = new Socket();
@@ -15,10 +15,10 @@ final class ProxiedConnection {
     private final Consumer<ProxiedConnection> onClosed;
     private final AtomicInteger pumps = new AtomicInteger(2);
 
-    /// Nothing that comes is passed on any more.
+    /// Incoming bytes are no longer forwarded.
     private volatile boolean discarding;
 
-    /// [#discarding], and the end of a side is not passed on either.
+    /// Like [#discarding], but a close or reset is not forwarded either.
     private volatile boolean blackholed;
 
     ProxiedConnection(
@@ -32,12 +32,12 @@ final class ProxiedConnection {
         this.onClosed = onClosed;
     }
 
-    /// Returns when the connection is over.
+    /// Returns when the connection has ended.
     void run() {
         try {
             client.setTcpNoDelay(true);
             if (blackholed) {
-                // The node is out of reach, so it is not even called.
+                // The node is unreachable, so do not even connect to it.
                 drain();
                 return;
             }
@@ -101,7 +101,7 @@ final class ProxiedConnection {
                 onClosed.accept(this);
             }
         } catch (IOException e) {
-            // One side was reset: the other learns it, unless nobody is to learn anything.
+            // One side was reset. Reset the other side too, unless the connection is blackholed.
             if (!blackholed) {
                 reset();
             }
@@ -115,10 +115,10 @@ final class ProxiedConnection {
         byte[] buffer = new byte[gate.chunkBytes(false)];
         try {
             while (client.getInputStream().read(buffer) >= 0) {
-                // Swallowed.
+                // Discard the bytes.
             }
         } catch (IOException e) {
-            // The client gave up, or heal() reset it; either way nobody is to be told.
+            // The client disconnected, or heal() reset it. Neither needs to be forwarded.
         }
     }
 
@@ -129,7 +129,7 @@ final class ProxiedConnection {
             }
             socket.close();
         } catch (IOException e) {
-            // It is gone already.
+            // The socket is already closed.
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.mainstay.testkit;
 
-/// What the pumps of a [FaultProxy] pass through: open or shut, and how fast towards the client.
+/// Controls the data flow of a [FaultProxy]: pauses it, or throttles it towards the client.
 final class ProxyGate {
     private static final int CHUNK_BYTES = 16 * 1024;
 
-    /// Pieces per second at a limit: small enough that a change of the limit is felt soon.
+    /// Keeps throttled chunks small enough that a change of the limit takes effect quickly.
     private static final int CHUNKS_PER_SECOND = 20;
 
     private boolean paused;
@@ -26,14 +26,15 @@ final class ProxyGate {
         bytesPerSecond = bytes;
     }
 
-    /// How much may be read at once.
+    /// Returns the maximum size of one read.
     synchronized int chunkBytes(boolean towardsClient) {
         return towardsClient && bytesPerSecond > 0
                 ? Math.clamp(bytesPerSecond / CHUNKS_PER_SECOND, 1, CHUNK_BYTES)
                 : CHUNK_BYTES;
     }
 
-    /// Waits until the gate is open, and at a limit for as long as `bytes` take.
+    /// Blocks while the flow is paused. If it is throttled, also sleeps for the transfer time of
+    /// `bytes`.
     void awaitPermit(boolean towardsClient, int bytes) throws InterruptedException {
         long pauseMs;
         synchronized (this) {

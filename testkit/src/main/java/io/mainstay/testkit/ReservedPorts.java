@@ -8,16 +8,17 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Ports of loopback that the system gives to nobody else while this JVM lives: a process that is about to start, or to start again, finds its
-/// own free.
+/// Reserves loopback ports for the lifetime of this JVM, so that a process that is about to start
+/// or restart finds its ports free.
 ///
-/// Such a port is bound here and nobody listens on it, so that a server, which binds with `SO_REUSEADDR` as all do, may.
+/// A reserved port is bound here but not listened on. A server can still bind it with
+/// `SO_REUSEADDR`, which all servers use.
 public final class ReservedPorts {
     private static final Set<Socket> SOCKETS = ConcurrentHashMap.newKeySet();
 
     private ReservedPorts() {}
 
-    /// A free port.
+    /// Reserves a free port.
     public static int reserve() {
         try {
             Socket socket = new Socket();

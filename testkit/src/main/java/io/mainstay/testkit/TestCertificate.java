@@ -10,7 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A certificate for 127.0.0.1 and localhost that vouches for itself, made with the JDK's `keytool`.
+/// A self-signed certificate for 127.0.0.1 and localhost, created with the JDK's `keytool`.
 ///
 /// @param certificate PEM file
 /// @param key PEM file, PKCS #8
@@ -18,18 +18,18 @@ import java.util.concurrent.TimeUnit;
 /// @param trustStore PKCS #12 with the certificate, for Java clients
 public record TestCertificate(Path certificate, Path key, Path keyStore, Path trustStore) {
 
-    /// Of all stores here.
+    /// The password of the key store and the trust store.
     public static final String PASSWORD = "changeit";
 
-    /// @param directory gets the files
+    /// @param directory the directory for the files
     /// @param algorithm `RSA` or `EC`
     public static TestCertificate create(Path directory, String algorithm)
             throws IOException, InterruptedException, GeneralSecurityException {
         return create(directory, algorithm, "CN=node");
     }
 
-    /// @param subject such as `CN=orders,O=Shop`
-    /// @param names of hosts that it is for; none: localhost
+    /// @param subject for example `CN=orders,O=Shop`
+    /// @param names the host names to certify; localhost if there are none
     public static TestCertificate create(
             Path directory, String algorithm, String subject, String... names)
             throws IOException, InterruptedException, GeneralSecurityException {

@@ -7,7 +7,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 
-/// Small HTTP calls with a time-out, for what a test asks from outside.
+/// A minimal HTTP client with a timeout, for tests that call a process from outside.
 public final class TestHttp {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -19,24 +19,24 @@ public final class TestHttp {
 
     private TestHttp() {}
 
-    /// One answer.
+    /// An HTTP response.
     ///
-    /// @param contentType empty if the answer has none
+    /// @param contentType empty if the response has none
     public record Response(int status, String contentType, String body) {}
 
     public static Response get(String url) throws IOException, InterruptedException {
         return call("GET", url, "");
     }
 
-    /// A call with an optional JSON body, asking for JSON.
+    /// Sends a request with an optional JSON body, and accepts JSON.
     public static Response call(String method, String url, String json)
             throws IOException, InterruptedException {
         return call(method, url, json, "application/json");
     }
 
-    /// A call with an optional JSON body.
+    /// Sends a request with an optional JSON body.
     ///
-    /// @param headers further names and values, by turns
+    /// @param headers additional headers, as alternating names and values
     public static Response call(
             String method, String url, String json, String accept, String... headers)
             throws IOException, InterruptedException {

@@ -1,9 +1,9 @@
-/// Real processes and conditions for tests, benches and the demo.
+/// Real processes and wait helpers for tests, benchmarks and the demo.
 ///
-/// Nothing here imitates the node: it starts one ([NodeProcess]), the Eureka server that it is
-/// compared with ([EurekaServerProcess]) or any program ([JavaProcess]), each in a JVM of its own.
-/// A network that fails stands between them if a test wants it ([FaultProxy]).
-/// Waiting is for a condition with a deadline ([Conditions]), never for a time. Start with [NodeProcess].
+/// Nothing here mocks the node. The classes start a real node ([NodeProcess]), the Eureka server
+/// that it is compared with ([EurekaServerProcess]) or any program ([JavaProcess]), each in its own
+/// JVM. [FaultProxy] injects network faults between them. Tests wait for a condition with a
+/// deadline ([Conditions]), never for a fixed time. Start with [NodeProcess].
 @NullMarked
 package io.mainstay.testkit;
 

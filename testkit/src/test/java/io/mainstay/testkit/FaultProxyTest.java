@@ -17,7 +17,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A client, the proxy, and a node that says everything back.
+/// Tests the proxy between a client and an echo server.
 class FaultProxyTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -58,7 +58,7 @@ class FaultProxyTest {
                 socket.getOutputStream().write(buffer, 0, read);
             }
         } catch (IOException e) {
-            // The end of this connection.
+            // The connection has ended.
         }
     }
 
@@ -172,7 +172,8 @@ class FaultProxyTest {
         int bytes = 8 * 1024 * 1024;
         proxy.bytesPerSecond(1);
         try (Socket client = client()) {
-            // From another thread: it soon waits for room, as the node waits for the slow way back.
+            // Send from another thread: the sender soon blocks, because the server waits for the
+            // throttled return path.
             Thread sender =
                     Thread.ofVirtual()
                             .start(
@@ -180,7 +181,7 @@ class FaultProxyTest {
                                         try {
                                             client.getOutputStream().write(new byte[bytes]);
                                         } catch (IOException e) {
-                                            // Told by what the node heard.
+                                            // The server's byte count shows the result.
                                         }
                                     });
             assertThat(client.getInputStream().read()).isZero();

@@ -14,13 +14,13 @@ import java.util.List;
 class JavaProcessTest {
     @TempDir Path directory;
 
-    /// Says one line and waits to be ended.
+    /// Prints one line and waits to be stopped.
     static final class Waiting {
         private Waiting() {}
 
         public static void main(String[] arguments) throws InterruptedException {
             System.out.println("here with " + arguments[0]);
-            // Counts, so that one sees whether it runs.
+            // Prints a counter, which shows whether the process is running.
             for (long heartbeat = 0; ; heartbeat++) {
                 System.out.println("beat " + heartbeat);
                 Thread.sleep(10);

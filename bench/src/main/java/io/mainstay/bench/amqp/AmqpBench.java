@@ -9,18 +9,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 
-/// Our node beside Debian's RabbitMQ, in turn in one run. What a message costs a broker is its processor time: PerfTest runs on the same
-/// machine, so that messages per second say as much about it.
+/// Compares a Mainstay node with Debian's RabbitMQ, alternately within one run. The cost of a
+/// message is the broker's CPU time. PerfTest runs on the same machine, so messages per second
+/// reflect PerfTest as much as the broker.
 @Command(
         name = "amqp",
         description = "Compare a node with RabbitMQ (classic and quorum queues) under PerfTest load.",
         mixinStandardHelpOptions = true)
 public final class AmqpBench implements Callable<Integer> {
 
-    /// What a load takes beside its time: the start and the end of PerfTest.
+    /// Time that each load needs to start and stop PerfTest.
     private static final int OVERHEAD_SECONDS = 3;
 
-    /// Not run unless they are asked for.
+    /// Scenarios that run only if `--only` names them.
     private static final Set<String> OPTIONAL_SCENARIOS = Set.of("backlog", "deep", "trickle", "delays");
 
     @Option(names = "--java", required = true, hidden = true)
@@ -118,7 +119,7 @@ public final class AmqpBench implements Callable<Integer> {
                     "RabbitMQ is not installed, so there is nothing to compare with. Install Debian's rabbitmq-server package, set RABBITMQ_PROGRAM to another executable, or use --node-only.");
             return peerOnly ? 1 : 0;
         }
-        // Also when somebody ends the bench in the middle.
+        // Stop the child processes even if the benchmark is interrupted.
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(
@@ -157,7 +158,9 @@ public final class AmqpBench implements Callable<Integer> {
                 || scenario instanceof DelayedMessageScenario;
     }
 
-    /// @return why it cannot be, or nothing
+    /// Adds the scenarios that the options select to `selected`.
+    ///
+    /// @return an error message, or an empty string if the options are valid
     private String selectScenarios(List<AmqpScenario> selected) {
         if (peerOnly && nodeOnly) {
             return "--peer-only and --node-only are mutually exclusive";

@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The way of a message at half of what the slowest broker can do, for all of them, on a fixed
-/// schedule: a broker that stops for a moment makes all messages of that moment late. In each round
-/// the disk has its turn, too: see [TailLatencyGoal].
+/// Measures message latency at a fixed rate, the same for all brokers: half the throughput of the
+/// slowest one. Messages follow a fixed schedule, so a broker pause delays every message that is
+/// due during it. Each round also measures the disk's sync latency for [TailLatencyGoal].
 final class AmqpLatencyScenario implements AmqpScenario {
 
     private static final AmqpLoadShape SHAPE = new AmqpLoadShape(1_024, AmqpLoadShape.Layout.Q1, 100, 100);
@@ -19,7 +19,7 @@ final class AmqpLatencyScenario implements AmqpScenario {
 
     private final int perSecond;
 
-    /// @param perSecond 0: half of what the slowest can do
+    /// @param perSecond the publish rate; 0 for half the throughput of the slowest broker
     AmqpLatencyScenario(int perSecond) {
         this.perSecond = perSecond;
     }
@@ -50,8 +50,8 @@ final class AmqpLatencyScenario implements AmqpScenario {
         List<List<FixedRateAmqpLoad.Latencies>> all = new ArrayList<>();
         targets.forEach(target -> all.add(new ArrayList<>()));
         Histogram syncs = new Histogram(3);
-        // One file for all rounds: a large file that is deleted keeps a disk busy behind its back,
-        // in the turn of the broker that comes next.
+        // Use one file for all rounds. Deleting a large file keeps the disk busy in the background,
+        // which would slow the broker that is measured next.
         try (RawDiskBaseline disk = new RawDiskBaseline(brokers.scratchFile())) {
             for (int round = -1; round < plan.rounds(); round++) {
                 if (round >= 0) {

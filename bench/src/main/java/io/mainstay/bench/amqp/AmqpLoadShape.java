@@ -4,17 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// One way to load a broker: persistent, confirmed messages, and consumers that acknowledge one by one, as applications do.
+/// The parameters of one AMQP load. Messages are persistent and confirmed, and consumers ack them
+/// one by one, as applications do.
 ///
-/// @param bytes of a body
-/// @param window publishes of each publisher that may be unconfirmed
-/// @param prefetch of each consumer
+/// @param bytes the body size
+/// @param window max unconfirmed messages per publisher
+/// @param prefetch the prefetch count of each consumer
 record AmqpLoadShape(int bytes, Layout layout, int window, int prefetch) {
 
     private static final int MULTI_QUEUE_COUNT = 10;
     private static final String QUEUE = "bench";
 
-    /// Publishers and queues.
+    /// The arrangement of publishers, queues and consumers.
     enum Layout {
         /// One publisher, one queue, one consumer.
         Q1,
@@ -24,7 +25,7 @@ record AmqpLoadShape(int bytes, Layout layout, int window, int prefetch) {
         FANOUT
     }
 
-    /// Every combination of size, layout, window and prefetch.
+    /// Returns every combination of size, layout, window and prefetch.
     static List<AmqpLoadShape> all() {
         List<AmqpLoadShape> all = new ArrayList<>();
         for (int bytes : new int[] {16, 1_024, 65_536}) {
@@ -39,7 +40,7 @@ record AmqpLoadShape(int bytes, Layout layout, int window, int prefetch) {
         return all;
     }
 
-    /// Those that fit a pattern such as `1KiB/q1/*/p100`.
+    /// Returns the shapes that match a pattern such as `1KiB/q1/*/p100`.
     static List<AmqpLoadShape> matching(String pattern) {
         String[] patternParts = pattern.split("/", -1);
         return all().stream().filter(shape -> matches(shape.name().split("/", -1), patternParts)).toList();
@@ -62,7 +63,7 @@ record AmqpLoadShape(int bytes, Layout layout, int window, int prefetch) {
                         prefetch);
     }
 
-    /// What a load leaves behind.
+    /// Returns the names of the queues that the load creates and leaves behind.
     List<String> queues() {
         if (layout == Layout.Q1) {
             return List.of(QUEUE);
@@ -74,7 +75,7 @@ record AmqpLoadShape(int bytes, Layout layout, int window, int prefetch) {
         return queues;
     }
 
-    /// For PerfTest.
+    /// Returns the PerfTest arguments for this shape.
     List<String> arguments() {
         List<String> arguments = new ArrayList<>(baseArguments(bytes, window, prefetch));
         switch (layout) {
@@ -95,7 +96,7 @@ record AmqpLoadShape(int bytes, Layout layout, int window, int prefetch) {
         return arguments;
     }
 
-    /// One queue, with further arguments.
+    /// Returns the PerfTest arguments for one queue, followed by `extra`.
     static List<String> singleQueueArguments(int bytes, int window, int prefetch, String... extra) {
         List<String> arguments = new ArrayList<>(baseArguments(bytes, window, prefetch));
         arguments.addAll(List.of("--queue", QUEUE));

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/// Prints a scenario: a line for each case and broker, medians over the rounds.
+/// Prints the results of a scenario: one row per case and broker, with the medians over the rounds.
 final class AmqpResultTable {
 
     private AmqpResultTable() {}
@@ -34,7 +34,7 @@ final class AmqpResultTable {
         }
     }
 
-    /// The last four are of one message.
+    /// The last four columns are per message.
     static void printRow(String name, BrokerTarget target, List<PerfTestResult> rounds) {
         System.out.printf(
                 "%-22s %-17s %,8.0f %,8.0f %9.1f %22s %22s %,7.0f %8.2f %8s %8s %8s%n",
@@ -56,9 +56,9 @@ final class AmqpResultTable {
         return Double.isNaN(value) ? "-" : format.formatted(value);
     }
 
-    /// What the first target is beside the others and the raw disk.
+    /// Prints the first target's results relative to the other targets and to the raw disk.
     ///
-    /// @param rawPerSecond messages that bare appends of the same windows would take
+    /// @param rawPerSecond the message rate of raw appends with the same window
     static void printRatios(List<BrokerTarget> targets, List<List<PerfTestResult>> all, double rawPerSecond) {
         List<PerfTestResult> first = all.getFirst();
         List<String> parts = new ArrayList<>();

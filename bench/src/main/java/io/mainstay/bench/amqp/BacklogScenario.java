@@ -3,15 +3,16 @@ package io.mainstay.bench.amqp;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A queue is filled while nobody consumes, then emptied while nobody publishes.
+/// Fills a queue while it has no consumer, then drains it while it has no publisher.
 ///
-/// @param size bytes of a body
-/// @param perSecond messages of the backlog for each second of a load; 0: as many as the plan says
+/// @param size body size in bytes
+/// @param perSecond backlog messages per second of the plan's load duration; 0 to use the plan's
+///     backlog size
 record BacklogScenario(String name, int size, int perSecond) implements AmqpScenario {
 
     private static final int DEFAULT_MESSAGES = 1_000_000;
 
-    /// The slowest drain that is waited for.
+    /// Slowest expected rate, which determines the timeout.
     private static final int MIN_PER_SECOND = 1_000;
 
     @Override
@@ -29,7 +30,7 @@ record BacklogScenario(String name, int size, int perSecond) implements AmqpScen
                         : perSecond * plan.seconds();
         AmqpResultTable.printHeader(
                 "%,d messages of %,d B: first published, then consumed".formatted(messages, size));
-        // What fills and drains for minutes needs no second look.
+        // Filling and draining a large backlog takes minutes, so one round is enough.
         int rounds = perSecond == 0 ? 1 : plan.rounds();
         List<List<PerfTestResult>> fills = new ArrayList<>();
         List<List<PerfTestResult>> drains = new ArrayList<>();

@@ -7,10 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 
-/// The brokers of a run, each started when a scenario first asks for it.
+/// The brokers of one benchmark run. Each is started when a scenario first needs it.
 final class BenchBrokerSet implements AutoCloseable {
 
-    /// Of the first load of each broker: a JVM needs about as long until its compiler rests, and a broker runs for months.
+    /// Duration of each broker's first load. JIT compilation takes about this long to settle, and a
+    /// production broker runs for months.
     private static final int WARM_UP_SECONDS = 30;
 
     private static final AmqpLoadShape WARM_UP_SHAPE = new AmqpLoadShape(1_024, AmqpLoadShape.Layout.Q1, 1_000, 100);
@@ -23,7 +24,7 @@ final class BenchBrokerSet implements AutoCloseable {
     private final List<BrokerTarget> targets = new ArrayList<>();
     private final List<BrokerTarget> floor = new ArrayList<>();
 
-    /// @param collectors a node of ours for each
+    /// @param collectors garbage collectors; one Mainstay node is started for each
     /// @param includeRabbitMq whether RabbitMQ is among the targets
     BenchBrokerSet(BrokerLaunchConfig launchConfig, List<String> collectors, boolean includeRabbitMq) throws IOException {
         this.launchConfig = launchConfig;
@@ -33,12 +34,12 @@ final class BenchBrokerSet implements AutoCloseable {
         System.out.println("Broker logs and data: " + workDirectory);
     }
 
-    /// How many there will be of [#targets()].
+    /// Returns the size that [#targets()] will have, without starting the brokers.
     int count() {
         return collectors.size() + (includeRabbitMq ? 2 : 0);
     }
 
-    /// Those that are compared, in turn, each warm; ours is the first.
+    /// Returns the brokers to compare, started and warmed up. Mainstay comes first.
     List<BrokerTarget> targets() throws IOException, InterruptedException, TimeoutException {
         if (targets.isEmpty()) {
             for (String collector : collectors) {
@@ -60,7 +61,7 @@ final class BenchBrokerSet implements AutoCloseable {
         return targets;
     }
 
-    /// The same and [NullBroker] behind them.
+    /// Returns [#targets()] followed by the [NullBroker].
     List<BrokerTarget> targetsWithFloor() throws IOException, InterruptedException, TimeoutException {
         List<BrokerTarget> all = new ArrayList<>(targets());
         if (floor.isEmpty()) {
@@ -85,12 +86,13 @@ final class BenchBrokerSet implements AutoCloseable {
         return new PerfTestRunner(launchConfig.java(), launchConfig.loadClasspath());
     }
 
-    /// Where a file may be written to measure the disk.
+    /// Returns the path of a scratch file for disk measurements.
     Path scratchFile() {
         return workDirectory.resolve("raw");
     }
 
-    /// A node of ours with empty data, for a scenario that stops and kills it. The caller closes it.
+    /// Starts a node with an empty data directory, for a scenario that stops and kills it. The
+    /// caller closes it.
     RestartableBenchNode startDedicatedNode(String name) throws IOException, InterruptedException {
         return new RestartableBenchNode(launchConfig, workDirectory.resolve(name));
     }

@@ -2,14 +2,14 @@ package io.mainstay.bench.amqp;
 
 import java.util.List;
 
-/// What the processes of a run are started from.
+/// Settings for launching the processes of an AMQP benchmark run.
 ///
-/// @param java the program
-/// @param serverClasspath of our node
-/// @param loadClasspath of PerfTest
-/// @param heap of our node, as `-Xmx` takes it
-/// @param collector of our node: `Serial`, `G1`, `Z` or `Parallel`
-/// @param flags more of its JVM
+/// @param java the path of the `java` executable
+/// @param serverClasspath the classpath of the Mainstay node
+/// @param loadClasspath the classpath of PerfTest
+/// @param heap the node's `-Xmx` value
+/// @param collector the node's garbage collector: `Serial`, `G1`, `Z` or `Parallel`
+/// @param flags extra JVM flags for the node
 record BrokerLaunchConfig(
         String java,
         String serverClasspath,

@@ -5,10 +5,10 @@ import io.mainstay.bench.registry.ProcessUsage;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/// A broker's processes on loopback.
+/// A running broker on loopback: its process and child processes.
 interface BrokerProcess extends AutoCloseable {
 
-    /// Of AMQP.
+    /// Returns the AMQP port.
     int port();
 
     Process process();
@@ -16,24 +16,24 @@ interface BrokerProcess extends AutoCloseable {
     @Override
     void close();
 
-    /// What the process and its children have used since their start.
+    /// Returns the resources that the process and its children have used since they started.
     default BrokerUsage usage() throws IOException {
         double cpu = cpuSeconds();
         double switches = sumOverProcesses(ProcessUsage::voluntarySwitches);
         return new BrokerUsage(cpu, switches, Double.NaN, Double.NaN, Double.NaN);
     }
 
-    /// User and system seconds of the process and its children since their start.
+    /// Returns the user and system CPU time of the process and its children since they started.
     default double cpuSeconds() throws IOException {
         return sumOverProcesses(ProcessUsage::cpuSeconds);
     }
 
-    /// Resident memory of the process and its children.
+    /// Returns the resident memory of the process and its children.
     default long residentKiB() throws IOException {
         return (long) sumOverProcesses(ProcessUsage::residentKiB);
     }
 
-    /// Asks `process` to end, and makes it.
+    /// Stops `process` gracefully, and kills it if it does not exit in time.
     static void terminate(Process process) {
         process.destroy();
         try {
@@ -46,7 +46,8 @@ interface BrokerProcess extends AutoCloseable {
         }
     }
 
-    /// Of the process and its children. RabbitMQ starts some that end after a moment: they count as nothing.
+    /// Sums a metric over the process and its children. RabbitMQ starts short-lived children; one
+    /// that has exited counts as 0.
     private double sumOverProcesses(ProcessMetric metric) throws IOException {
         double sum = metric.read(process().pid());
         for (ProcessHandle child : process().descendants().toList()) {
@@ -61,7 +62,7 @@ interface BrokerProcess extends AutoCloseable {
         return sum;
     }
 
-    /// A figure of a process by its id.
+    /// Reads one metric of a process by pid.
     interface ProcessMetric {
         double read(long pid) throws IOException;
     }

@@ -8,20 +8,20 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 
-/// A broker under measurement with one type of its queues.
+/// A broker under test, with the queue type to use on it.
 final class BrokerTarget {
 
-    /// The name of [NullBroker].
+    /// The target name of [NullBroker].
     static final String FLOOR = "null broker";
 
-    /// The one that ours is measured by.
+    /// The name of the reference target for Mainstay's latency goal.
     static final String CLASSIC = "RabbitMQ classic";
 
     private final String name;
     private final BrokerProcess server;
     private final String queueType;
 
-    /// @param queueType as `x-queue-type` says it
+    /// @param queueType the `x-queue-type` value
     BrokerTarget(String name, BrokerProcess server, String queueType) {
         this.name = name;
         this.server = server;
@@ -48,12 +48,12 @@ final class BrokerTarget {
         return "amqp://guest:guest@127.0.0.1:" + server.port() + "/%2f";
     }
 
-    /// Deletes what a load left behind, so that the next one begins with empty queues.
+    /// Deletes the queues of a finished load, so that the next load starts with empty queues.
     void deleteQueues(List<String> queues) throws IOException, TimeoutException {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
         factory.setPort(server.port());
-        // To delete a long queue takes some brokers a while.
+        // Some brokers take a long time to delete a long queue.
         factory.setChannelRpcTimeout(300_000);
         try (Connection connection = factory.newConnection()) {
             Channel channel = connection.createChannel();

@@ -1,13 +1,15 @@
 package io.mainstay.bench.amqp;
 
-/// What a broker has used since its start, or between two moments.
+/// The resources that a broker has used since it started, or in an interval.
 ///
-/// @param cpuSeconds user and system
-/// @param switches how often a thread stopped to wait: each hand-off to a thread that slept begins or ends with one
-/// @param journalBytes that were appended to the journal; NaN where it is not known, as the following. (What the kernel charges to a process as written counts
-///     whole folios, up to twenty times as much.)
-/// @param syncs of the journal
-/// @param allocatedBytes of the heap
+/// @param cpuSeconds user and system CPU time
+/// @param switches voluntary context switches; every handoff to a sleeping thread begins or ends
+///     with one
+/// @param journalBytes bytes appended to the journal. This and the following components are NaN if
+///     unknown. (The operating system's count of bytes written by a process includes whole folios
+///     and is up to twenty times higher.)
+/// @param syncs journal syncs
+/// @param allocatedBytes bytes allocated on the heap
 record BrokerUsage(
         double cpuSeconds,
         double switches,

@@ -10,8 +10,9 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.function.LongConsumer;
 
-/// One connection with one channel that publishes or consumes as fast as the broker can, from one thread, with hardly any work of its own: what
-/// millions of messages cost is then what they cost the broker. It speaks as much of AMQP 0-9-1 as that takes.
+/// Minimal single-threaded AMQP 0-9-1 client with one channel, which publishes or consumes as fast
+/// as the broker allows. It does almost no work itself, so the measured cost of millions of
+/// messages is the broker's.
 final class BulkAmqpConnection implements AutoCloseable {
 
     private static final int METHOD = 1;
@@ -30,7 +31,7 @@ final class BulkAmqpConnection implements AutoCloseable {
 
     private static final int BUFFER_BYTES = 1 << 20;
 
-    /// Messages that are written at once.
+    /// Max messages per socket write.
     private static final int BATCH_SIZE = 250;
 
     private final SocketChannel socket;
@@ -41,7 +42,7 @@ final class BulkAmqpConnection implements AutoCloseable {
         this.socket = socket;
     }
 
-    /// Connects as guest to the first virtual host.
+    /// Connects as guest to the default virtual host.
     static BulkAmqpConnection open(int port) throws IOException {
         SocketChannel socket =
                 SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -81,10 +82,11 @@ final class BulkAmqpConnection implements AutoCloseable {
         call(50 << 16 | 11);
     }
 
-    /// Publishes `count` persistent messages of `size` bytes to the queue and returns when all are confirmed.
+    /// Publishes `count` persistent messages of `size` bytes to the queue and returns when all are
+    /// confirmed.
     ///
-    /// @param window messages that may be unconfirmed
-    /// @param confirmed told each time how many are
+    /// @param window max unconfirmed messages
+    /// @param confirmed receives the running total of confirmed messages
     void publish(String queue, int size, long count, int window, LongConsumer confirmed)
             throws IOException {
         beginMethod(1, 85, 10);
@@ -102,7 +104,7 @@ final class BulkAmqpConnection implements AutoCloseable {
                 sent += batchCount;
                 available -= batchCount;
             }
-            // Half of the window is on its way while the next half is written.
+            // Half of the window stays in flight while the next half is written.
             long expected = Math.min(count, done + Math.max(1, window / 2));
             while (done < expected) {
                 ByteBuffer frame = awaitMethod(CONFIRM);
@@ -132,9 +134,9 @@ final class BulkAmqpConnection implements AutoCloseable {
         return batch;
     }
 
-    /// Takes `count` messages off the queue, acknowledges them in groups and returns when the last acknowledgement is sent.
+    /// Consumes `count` messages and acks them in batches. Returns after the last ack is sent.
     ///
-    /// @param received told each time how many came
+    /// @param received receives the running total of delivered messages
     void consume(String queue, long count, int prefetch, LongConsumer received) throws IOException {
         beginMethod(1, 60, 10);
         out.putInt(0).putShort((short) prefetch).put((byte) 0);
@@ -158,7 +160,7 @@ final class BulkAmqpConnection implements AutoCloseable {
                 received.accept(done);
             }
         }
-        // A synchronous call: the acknowledgement before it has arrived then.
+        // This call is synchronous, so its response proves that the preceding ack has arrived.
         beginMethod(1, 60, 30);
         writeShortString("bulk");
         out.put((byte) 0);
@@ -205,8 +207,8 @@ final class BulkAmqpConnection implements AutoCloseable {
         }
     }
 
-    /// Reads up to the next method `expected`, leaves out what else comes (bodies, headers,
-    /// heartbeats) and returns its arguments. They are good until the next call.
+    /// Reads until the method `expected` arrives and returns its arguments, which are valid until
+    /// the next call. Skips other frames (bodies, headers, heartbeats).
     private ByteBuffer awaitMethod(int expected) throws IOException {
         while (true) {
             fill(7);

@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.LongConsumer;
 
-/// Millions of small messages in one queue of our node: what they take of the heap, whether publishing slows down, how long a start takes with
-/// them, and how fast they leave. The load is our own and does hardly anything, so that it is over in minutes.
+/// Stores millions of small messages in one queue of a Mainstay node. Measures heap usage, whether
+/// publishing slows down, restart time and drain rate. Uses the lightweight [BulkAmqpConnection],
+/// so that the run takes only minutes.
 final class DeepBacklogScenario implements AmqpScenario {
 
     private static final int SIZE = 100;
@@ -75,7 +76,7 @@ final class DeepBacklogScenario implements AmqpScenario {
         }
     }
 
-    /// Prints a line after each tenth.
+    /// Prints a line after each tenth of the messages.
     private static final class ProgressReporter implements LongConsumer {
         private final RestartableBenchNode node;
         private final long step;

@@ -14,8 +14,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Many messages that wait at a delayed exchange of our node, due at random in some minutes, while consumers have nothing else to do: how late
-/// each is, and what those that wait take of the heap. RabbitMQ 3.10 has no such exchange of its own.
+/// Publishes many messages to a delayed exchange of a Mainstay node, due at random times within a
+/// few minutes, while the consumers are otherwise idle. Measures how late each is delivered and how
+/// much heap the waiting messages use. RabbitMQ 3.10 has no built-in delayed exchange.
 final class DelayedMessageScenario implements AmqpScenario {
 
     private static final int CONSUMERS = 100;
@@ -24,7 +25,7 @@ final class DelayedMessageScenario implements AmqpScenario {
 
     private static final int WARM_UP_MESSAGES = 40_000;
 
-    /// Small, since a message that waits for its turn at the publisher would count as late.
+    /// Kept small, because time spent waiting in the publisher would count as lateness.
     private static final int WINDOW = 500;
 
     private static final long TIMEOUT_MS = 60_000;
@@ -78,7 +79,7 @@ final class DelayedMessageScenario implements AmqpScenario {
                 for (int i = 0; i < CONSUMERS; i++) {
                     consume(consumers);
                 }
-                // Both ways are warm when it matters.
+                // Warm up the publish and delivery paths before measuring.
                 long now = System.currentTimeMillis();
                 publish(channel, WARM_UP_MESSAGES, now, now + 2_000);
                 double perSecond = WARM_UP_MESSAGES * 1e3 / (System.currentTimeMillis() - now);
@@ -138,7 +139,7 @@ final class DelayedMessageScenario implements AmqpScenario {
                     tag -> {});
         }
 
-        /// Due at random between the two times, which are Unix time.
+        /// Publishes messages that are due at random times between `fromMs` and `toMs` (Unix time).
         private void publish(Channel channel, int count, long fromMs, long toMs) throws Exception {
             channel.confirmSelect();
             Semaphore permits = new Semaphore(WINDOW);

@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/// A publisher that sends on a schedule, whatever the broker does, and a consumer beside it: latencies count from when a message should have been sent.
+/// A publisher that sends on a fixed schedule regardless of the broker's speed, and a consumer.
+/// Latency is measured from the scheduled send time, which avoids coordinated omission.
 final class FixedRateAmqpLoad {
 
     private static final String QUEUE = "paced";
@@ -35,9 +36,9 @@ final class FixedRateAmqpLoad {
         this.prefetch = prefetch;
     }
 
-    /// @param delivered from publisher to consumer, in microseconds
-    /// @param confirmed from publish to confirm, in microseconds
-    /// @param spikes when messages came late, see [LatencySpikeTracker]
+    /// @param delivered publish-to-delivery latency in microseconds
+    /// @param confirmed publish-to-confirm latency in microseconds
+    /// @param spikes the latency spikes as reported by [LatencySpikeTracker]
     record Latencies(
             Histogram delivered,
             Histogram confirmed,

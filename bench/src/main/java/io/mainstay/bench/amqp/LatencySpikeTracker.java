@@ -10,12 +10,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// When messages were late, so that the cause can be found in logs and recordings of that moment. For messages that come in order. Thread-safe.
+/// Records when latency spikes occurred, so that their causes can be found in logs and recordings.
+/// Expects messages to arrive in order. Thread-safe.
 final class LatencySpikeTracker {
 
     private static final long THRESHOLD_MICROS = 5_000;
 
-    /// Messages that are late within this time of each other are late for the same reason.
+    /// Late messages that are this close together belong to the same spike.
     private static final long MAX_GAP_NANOS = 5_000_000;
 
     private static final int MAX_REPORTED = 5;
@@ -24,7 +25,8 @@ final class LatencySpikeTracker {
     private final long startNanos;
     private final List<Spike> spikes = new ArrayList<>();
 
-    /// @param startTime the moment of `startNanos`, which is a [System#nanoTime]
+    /// @param startTime the wall-clock time that corresponds to `startNanos`, a [System#nanoTime]
+    ///     value
     LatencySpikeTracker(Instant startTime, long startNanos) {
         this.startTime = startTime;
         this.startNanos = startNanos;
@@ -37,7 +39,7 @@ final class LatencySpikeTracker {
         }
     }
 
-    /// A message came that should have been sent at `dueNanos`.
+    /// Records the latency of a message that was scheduled to be sent at `dueNanos`.
     synchronized void onDelivery(long dueNanos, long micros) {
         if (micros < THRESHOLD_MICROS) {
             return;
@@ -50,7 +52,7 @@ final class LatencySpikeTracker {
         }
     }
 
-    /// How many there were, and the times of day (UTC) at which the worst began.
+    /// Returns the number of spikes and the start times (UTC) of the worst ones.
     synchronized String describe() {
         String worst =
                 spikes.stream()

@@ -15,19 +15,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A node of ours with its defaults and a data folder of its own, on free ports of loopback.
+/// A Mainstay node process with default settings and its own data directory, on free loopback
+/// ports.
 ///
-/// @param httpUrl where it tells its metrics
+/// @param httpUrl the base URL that serves its metrics
 record MainstayBrokerProcess(int port, String httpUrl, Process process) implements BrokerProcess {
 
     private static final long START_TIMEOUT_SECONDS = 120;
     private static final Pattern AMQP_PORT = Pattern.compile("\"amqp\"\\s*:\\s*\"[^\"]*:(\\d+)");
     private static final Pattern HTTP_URL = Pattern.compile("\"http\"\\s*:\\s*\"([^\"]+)\"");
 
-    /// How a JVM of a broker is started.
+    /// Returns the JVM command line for a broker.
     ///
-    /// @param heap as `-Xmx` takes it
-    /// @param collector as the JVM names it, without `GC`
+    /// @param heap the `-Xmx` value
+    /// @param collector the JVM's name of the garbage collector, without the suffix `GC`
     static List<String> jvmCommand(String java, String heap, String collector) {
         return List.of(
                 java,

@@ -8,8 +8,11 @@ import io.mainstay.platform.real.RealPlatform;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// The floor of a broker: our AMQP head before queues that are lists in the heap. Bodies are copied in and out, nothing is written, a confirm is
-/// sent at the end of the turn. Its one argument is a folder; prints its port on standard output and lives until its standard input ends.
+/// The floor for AMQP brokers: Mainstay's AMQP head in front of in-memory queues. It copies bodies
+/// in and out, writes nothing to disk, and confirms at the end of the event loop iteration.
+///
+/// Takes a directory as its only argument, prints its port to standard output, and runs until
+/// standard input is closed.
 public final class NullBroker {
 
     private static final int MAX_CONNECTIONS = 1_000;

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// [NullBroker] in a process of its own, with the collector and the heap of a node.
+/// Runs [NullBroker] in its own process, with the same garbage collector and heap size as a node.
 record NullBrokerProcess(int port, Process process) implements BrokerProcess {
 
     static NullBrokerProcess start(String java, String heap, Path directory) throws IOException {

@@ -27,7 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-/// Messaging that keeps nothing: the topology's machine without a log, and a [NullQueue] for each queue.
+/// A messaging implementation that persists nothing: the topology state machine without a log, and
+/// one [NullQueue] per queue.
 final class NullMessaging implements Messaging, Topology, ClientConnections {
 
     private final SlotMap slots = new SlotMap(1);
@@ -89,12 +90,12 @@ final class NullMessaging implements Messaging, Topology, ClientConnections {
 
     @Override
     public void onOpened(ClientConnection connection) {
-        // Nobody asks.
+        // The benchmark does not need connection tracking.
     }
 
     @Override
     public void onClosed(ClientConnection connection) {
-        // Nobody asks.
+        // The benchmark does not need connection tracking.
     }
 
     @Override

@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// A list in the heap, and who takes from it. What a consumer has and does not acknowledge is lost with it.
+/// An in-memory queue and its consumers. A consumer's unacked messages are lost when it closes.
 final class NullQueue {
 
     private final QueueView view;
@@ -29,7 +29,7 @@ final class NullQueue {
         this.view = view;
     }
 
-    /// Any thread.
+    /// May be called from any thread.
     void add(StoredMessage message) {
         synchronized (messages) {
             messages.add(message);
@@ -62,7 +62,7 @@ final class NullQueue {
         return consumer;
     }
 
-    /// Event loop only, but for [#wake].
+    /// Confined to the event loop, except for [#wake].
     private final class NullConsumer implements QueueConsumer {
         private final ConsumerSpec spec;
         private final DeliveryListener listener;

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/// A connection's way to [NullQueue]s: as much of a session as loads need.
+/// A connection's queue session on [NullQueue]s. Implements only what the benchmark loads need.
 final class NullQueueSession implements QueueSession {
 
     private final NullMessaging messaging;
@@ -106,7 +106,7 @@ final class NullQueueSession implements QueueSession {
 
     @Override
     public void settleFetched(QueueView queue, long[] sequences, Settlement settlement) {
-        // Nothing was got.
+        // [#get] never returns a message, so there is nothing to settle.
     }
 
     @Override

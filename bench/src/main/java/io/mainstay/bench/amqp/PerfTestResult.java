@@ -5,16 +5,17 @@ import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What one load showed.
+/// The result of one PerfTest load.
 ///
-/// @param messages half of the sum of what went in and out, so that a consumer that falls behind
-///     does not make the broker look cheap;
-///     deliveries, if one publisher feeds many queues; one way, if the other one is missing
+/// @param messages the mean of published and delivered messages, so that a lagging consumer does
+///     not make the broker look cheap. With a fanout, the deliveries; if only one direction ran,
+///     that direction.
 /// @param sent messages per second
 /// @param received deliveries per second
-/// @param latencyMicros from publisher to consumer: p50, p75, p95, p99; empty without consumers
-/// @param confirmMicros from publish to confirm: the same; empty without confirms
-/// @param usage by all processes of the broker while the load ran
+/// @param latencyMicros publish-to-delivery latency at p50, p75, p95 and p99; empty without
+///     consumers
+/// @param confirmMicros publish-to-confirm latency at the same percentiles; empty without confirms
+/// @param usage the resources that all processes of the broker used during the load
 record PerfTestResult(
         double messages,
         double sent,
@@ -32,8 +33,7 @@ record PerfTestResult(
     private static final Pattern CONFIRM =
             Pattern.compile("confirm latency min/median/75th/95th/99th ([0-9/]+) µs");
 
-    /// @param messageCount messages that were sent or received, if the load was counted, otherwise
-    ///     0
+    /// @param messageCount the number of messages if the load had a fixed count, otherwise 0
     static PerfTestResult parse(String output, int messageCount, BrokerUsage used, long residentKiB) throws IOException {
         double sent = lastMatch(SENT, output);
         double received = lastMatch(RECEIVED, output);
@@ -53,7 +53,7 @@ record PerfTestResult(
         return oneWay || fanout ? Math.max(sent, received) : (sent + received) / 2;
     }
 
-    /// Messages per second that went both ways; see `messages`.
+    /// Returns end-to-end messages per second, counted like `messages`.
     double throughput() {
         return throughput(sent, received);
     }

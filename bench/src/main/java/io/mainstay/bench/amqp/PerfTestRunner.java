@@ -6,18 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// RabbitMQ's load generator in a JVM of its own. Its figures are taken from what it prints at its end.
+/// Runs PerfTest, RabbitMQ's load generator, in its own JVM and parses the summary that it prints
+/// on exit.
 ///
-/// @param classpath of PerfTest and what it needs
+/// @param classpath the classpath of PerfTest and its dependencies
 record PerfTestRunner(String java, String classpath) {
 
-    /// Beyond the time that it was given, before it counts as stuck.
+    /// Extra time beyond the expected duration before PerfTest is considered hung.
     private static final long GRACE_SECONDS = 120;
 
-    /// Runs it against `target` and measures the broker meanwhile.
+    /// Runs PerfTest against `target` and measures the broker's resource usage meanwhile.
     ///
-    /// @param maxSeconds it ends by itself before
-    /// @param messageCount messages after which it ends, 0: it ends after a time
+    /// @param maxSeconds the time within which PerfTest is expected to exit
+    /// @param messageCount the number of messages after which it exits; 0 if the load is time-based
     PerfTestResult run(BrokerTarget target, int maxSeconds, int messageCount, List<String> arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
@@ -31,7 +32,7 @@ record PerfTestRunner(String java, String classpath) {
         command.addAll(arguments);
         BrokerUsage before = target.server().usage();
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        // It prints a line each second: nothing that fills a pipe before it is read.
+        // PerfTest prints one line per second, too little to fill the pipe before it is read.
         Thread watchdog = Thread.ofVirtual().start(() -> killAfterTimeout(process, maxSeconds));
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();

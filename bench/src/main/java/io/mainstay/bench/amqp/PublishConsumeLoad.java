@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// A queue with a publisher that has a window of unconfirmed messages, and a consumer that acknowledges each.
+/// Load on one queue: a publisher with a window of unconfirmed messages, and a consumer that acks
+/// each message.
 final class PublishConsumeLoad implements AutoCloseable {
 
     private static final int WINDOW = 100;
@@ -30,7 +31,7 @@ final class PublishConsumeLoad implements AutoCloseable {
     private long sent;
     private Thread publisher = new Thread();
 
-    /// @param perSecond 0: as fast as the window lets it
+    /// @param perSecond the publish rate; 0 for as fast as the window allows
     PublishConsumeLoad(String queue, int publisherPort, int consumerPort, double perSecond) throws Exception {
         this.queue = queue;
         this.perSecond = perSecond;
@@ -58,7 +59,7 @@ final class PublishConsumeLoad implements AutoCloseable {
         return factory.newConnection();
     }
 
-    /// @param endNanos of the load
+    /// @param endNanos the time at which publishing stops
     void start(long endNanos) {
         publisher = Thread.ofPlatform().start(() -> publish(endNanos));
     }
@@ -95,9 +96,9 @@ final class PublishConsumeLoad implements AutoCloseable {
         }
     }
 
-    /// Waits until everything is confirmed and has come.
+    /// Waits until all messages are confirmed and delivered.
     ///
-    /// @return how many messages that are
+    /// @return the number of messages
     long awaitCompletion() throws IOException, InterruptedException {
         publisher.join();
         boolean confirmed = permits.tryAcquire(WINDOW, TIMEOUT_SECONDS, TimeUnit.SECONDS);

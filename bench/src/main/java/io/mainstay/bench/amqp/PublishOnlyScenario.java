@@ -2,7 +2,7 @@ package io.mainstay.bench.amqp;
 
 import java.util.List;
 
-/// One publisher whose messages nobody consumes.
+/// Measures one publisher on a queue without consumers.
 final class PublishOnlyScenario implements AmqpScenario {
 
     private static final int SIZE = 1_024;

@@ -12,13 +12,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// A RabbitMQ server with its defaults, on free ports of loopback and a folder of its own.
+/// A RabbitMQ server process with default settings and its own directory, on free loopback ports.
 ///
-/// @param epmdPort where its port mapper listens, which it starts and we end
+/// @param epmdPort the port of the Erlang port mapper (epmd), which RabbitMQ starts and [#close]
+///     stops
 record RabbitMqProcess(int port, Process process, int epmdPort) implements BrokerProcess {
 
-    /// That of Debian's package, unless the environment variable `RABBITMQ_PROGRAM` names another one, whose Erlang is beside it or on the path.
-    /// Not the command on the path: that one wants to become the package's user.
+    /// The executable of Debian's package, unless the environment variable `RABBITMQ_PROGRAM` names
+    /// another. Erlang must then be in the same directory or on the `PATH`. The command on the
+    /// `PATH` is not used, because it switches to the package's user.
     private static final Path PROGRAM =
             Path.of(
                     System.getenv()
@@ -38,7 +40,8 @@ record RabbitMqProcess(int port, Process process, int epmdPort) implements Broke
         return start(directory, port, freePort(), "bench" + port + "@localhost", "");
     }
 
-    /// Several that are one cluster. They share a port mapper, which the first one to be closed ends.
+    /// Starts a cluster. Its servers share one port mapper, which stops when the first of them is
+    /// closed.
     static List<RabbitMqProcess> startCluster(int size, Path directory)
             throws IOException, InterruptedException {
         int epmdPort = freePort();
@@ -48,7 +51,8 @@ record RabbitMqProcess(int port, Process process, int epmdPort) implements Broke
         for (int i = 1; i <= size; i++) {
             int port = freePort();
             String node = "bench%d@localhost".formatted(port);
-            // Each knows those before it, which run: one that waits for others does not get ready.
+            // Each server lists only the servers that already run. A server that waits for others
+            // never becomes ready.
             members.append("cluster_formation.classic_config.nodes.%d = %s%n".formatted(i, node));
             servers.add(start(directory.resolve("" + port), port, epmdPort, node, members.toString()));
         }

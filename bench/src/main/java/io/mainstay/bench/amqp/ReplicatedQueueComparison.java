@@ -7,25 +7,26 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.DoubleSupplier;
 
-/// Queues with three copies: our nodes beside three of RabbitMQ with quorum queues, in turn. Figures are CPU-seconds of all three servers.
+/// Compares queues with three replicas on three Mainstay nodes with quorum queues on three RabbitMQ
+/// nodes, alternately. CPU seconds are summed over the three servers.
 ///
-/// @param rounds turns of each cluster
-/// @param seconds of each load
-/// @param nodeOnly without RabbitMQ
+/// @param rounds number of rounds per cluster
+/// @param seconds duration of each load
+/// @param nodeOnly whether to skip RabbitMQ
 public record ReplicatedQueueComparison(Path workDirectory, int rounds, int seconds, boolean nodeOnly) {
 
     private static final int CLUSTER_SIZE = 3;
 
-    /// A JVM goes on getting faster for about a minute.
+    /// JIT compilation keeps speeding up a JVM for about a minute.
     private static final int WARM_UP_SECONDS = 60;
 
-    /// Messages a second of all queues together; 0: as many as are confirmed.
+    /// Messages per second over all queues; 0 means as fast as the broker confirms.
     private static final List<Integer> RATES = List.of(0, 500);
 
     private record Cluster(String name, List<Integer> ports, DoubleSupplier cpuSeconds) {}
 
-    /// @param ports where our nodes serve AMQP
-    /// @param cpuSeconds that they have used
+    /// @param ports the AMQP ports of the Mainstay nodes
+    /// @param cpuSeconds supplies the total CPU time of those nodes
     public void run(List<Integer> ports, DoubleSupplier cpuSeconds) throws Exception {
         if (!nodeOnly && !RabbitMqProcess.isInstalled()) {
             System.out.println(
@@ -101,9 +102,9 @@ public record ReplicatedQueueComparison(Path workDirectory, int rounds, int seco
         return sorted[sorted.length / 2];
     }
 
-    /// Each queue has its publisher at one node and its consumer at the next.
+    /// Runs one load. Each queue has its publisher on one node and its consumer on the next.
     ///
-    /// @return messages that were confirmed and came
+    /// @return the number of messages that were confirmed and delivered
     private long runLoad(Cluster cluster, int rate) throws Exception {
         List<PublishConsumeLoad> queues = new ArrayList<>();
         try {

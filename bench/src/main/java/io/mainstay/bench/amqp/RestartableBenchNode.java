@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// A node of ours that is stopped, killed and started again with the same data.
+/// A Mainstay node that can be stopped or killed, and restarted with the same data.
 final class RestartableBenchNode implements AutoCloseable {
 
     private final BrokerLaunchConfig launchConfig;
@@ -16,10 +16,10 @@ final class RestartableBenchNode implements AutoCloseable {
     private MainstayBrokerProcess node;
     private StartupTime lastStart;
 
-    /// How long a start took, and what it cost.
+    /// The duration and CPU cost of one startup.
     ///
-    /// @param seconds from the start of the process until clients are served
-    /// @param cpuSeconds of the process until then
+    /// @param seconds the time from process start until the node serves clients
+    /// @param cpuSeconds the CPU time of the process until then
     record StartupTime(double seconds, double cpuSeconds) {
 
         @Override
@@ -60,7 +60,7 @@ final class RestartableBenchNode implements AutoCloseable {
         return node.residentKiB();
     }
 
-    /// Live bytes on its heap.
+    /// Returns the live heap bytes after a full GC.
     long heapBytes() throws IOException, InterruptedException {
         return ProcessUsage.heapBytesAfterGc(launchConfig.java(), node.process().pid());
     }
@@ -73,9 +73,9 @@ final class RestartableBenchNode implements AutoCloseable {
         }
     }
 
-    /// Ends it and starts it again.
+    /// Stops the node and starts it again.
     ///
-    /// @param kill as the kernel does it, without a word
+    /// @param kill true for SIGKILL, false for a graceful shutdown
     StartupTime restart(boolean kill) throws IOException, InterruptedException {
         if (kill) {
             node.process().destroyForcibly();

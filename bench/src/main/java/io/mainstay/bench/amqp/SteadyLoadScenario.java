@@ -5,15 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 
-/// Loads that go on for a time, with their publishers and consumers at once.
+/// Runs loads of a fixed duration, with publishers and consumers active at the same time.
 ///
-/// @param floor whether the null broker takes part in all of them, and not only with large bodies
+/// @param floor whether to include the null broker in all loads, not only in those with large
+///     bodies
 record SteadyLoadScenario(String name, List<AmqpLoadShape> shapes, boolean floor) implements AmqpScenario {
 
-    /// Where a broker is mostly copying.
+    /// Body size at which a broker spends most of its time copying.
     private static final int LARGE_BYTES = 65_536;
 
-    /// Of the load before the first round, for what the broker has not yet done in this shape.
+    /// Duration of the load before the first round. It warms up the code paths that this shape is
+    /// the first to use.
     private static final int WARM_UP_SECONDS = 5;
 
     static SteadyLoadScenario of(String name, boolean floor, String... patterns) {
@@ -52,7 +54,10 @@ record SteadyLoadScenario(String name, List<AmqpLoadShape> shapes, boolean floor
         }
     }
 
-    /// Of each target, its rounds, one target after the other in each. A load before the first round warms each of them.
+    /// Warms up each target with one load, then runs the rounds. Each round measures the targets
+    /// one after another.
+    ///
+    /// @return the results by target, then by round
     static List<List<PerfTestResult>> measure(
             List<String> queues,
             List<String> arguments,

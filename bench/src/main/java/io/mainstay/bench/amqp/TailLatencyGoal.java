@@ -2,11 +2,12 @@ package io.mainstay.bench.amqp;
 
 import org.HdrHistogram.Histogram;
 
-/// What the way of a message through our node may take in its tail: a classic queue's time and that of an fdatasync, since a classic queue delivers before it syncs and we
-/// do after. At no more processor time.
+/// The tail latency goal for a Mainstay node: at most the latency of a RabbitMQ classic queue plus
+/// one fdatasync, with no more CPU time. The fdatasync is added because a classic queue delivers
+/// before it syncs, and Mainstay delivers after.
 record TailLatencyGoal(FixedRateAmqpLoad.Latencies classic, Histogram syncMicros) {
 
-    /// One line for people: each figure beside what it may be.
+    /// Returns a one-line summary of each measured value and its limit.
     String verdict(FixedRateAmqpLoad.Latencies mainstay) {
         boolean met =
                 latencyMicros(mainstay, 99) <= limitMicros(99)

@@ -7,8 +7,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// A backlog whose messages came one by one, each confirmed before the next: nothing of it shares a batch of the log, so it shows what one message takes of
-/// the heap of our node at worst.
+/// Builds a backlog from messages that are published one by one, each confirmed before the next.
+/// The messages do not share log batches, so this shows the worst-case heap usage per message of a
+/// Mainstay node.
 final class TrickleScenario implements AmqpScenario {
 
     private static final int SIZE = 100;

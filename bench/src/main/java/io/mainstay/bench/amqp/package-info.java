@@ -1,4 +1,5 @@
-/// Message brokers beside each other, loaded by RabbitMQ's own PerfTest in a JVM of its own, in turn in one run. Start with [AmqpBench].
+/// AMQP broker benchmarks. RabbitMQ's PerfTest generates the load from a separate JVM, and the
+/// brokers are measured alternately within one run. Start with [AmqpBench].
 @NullMarked
 package io.mainstay.bench.amqp;
 

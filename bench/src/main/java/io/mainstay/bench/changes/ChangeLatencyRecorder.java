@@ -10,14 +10,15 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/// Makes changes one by one and notes when the first and when the last subscriber knew, in microseconds.
+/// Makes registry changes one at a time and records when the first and the last subscriber saw
+/// each, in microseconds.
 public final class ChangeLatencyRecorder {
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private static final long SILENT_REGISTRATION_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /// Longer than a node gathers changes: each change is a single one.
+    /// Longer than a node's batching delay, so that each change is pushed separately.
     private static final long QUIET_MS = 100;
 
     private static final int QUIET_JITTER_MS = 100;
@@ -42,9 +43,9 @@ public final class ChangeLatencyRecorder {
         return last.getOrDefault(change, new Histogram(3));
     }
 
-    /// @param rounds changes of each kind that `discovery` knows
-    /// @param maxNanos no change of a kind begins after this
-    /// @param recorded false: to warm up
+    /// @param rounds the number of changes of each kind that `discovery` supports
+    /// @param maxNanos the time limit per kind; no further change of that kind starts after it
+    /// @param recorded false for a warm-up
     public void measure(DiscoveryDriver discovery, int rounds, long maxNanos, boolean recorded)
             throws Exception {
         measureRegisterAndCancel(discovery, rounds, maxNanos, recorded);
@@ -52,7 +53,7 @@ public final class ChangeLatencyRecorder {
         measureFailure(discovery, Change.SILENCE, rounds, maxNanos, recorded);
     }
 
-    /// What is registered is cancelled in the next step.
+    /// Registers an instance and cancels it in the next step.
     private void measureRegisterAndCancel(DiscoveryDriver discovery, int rounds, long maxNanos, boolean recorded)
             throws Exception {
         long end = System.nanoTime() + 2 * maxNanos;
@@ -83,7 +84,7 @@ public final class ChangeLatencyRecorder {
             if (change == Change.KILL) {
                 awaitAllSubscribers(addition);
             } else {
-                // Who polls slowly may never know of it.
+                // A subscriber that polls slowly may never see this instance.
                 addition.await(SILENT_REGISTRATION_WAIT_NANOS);
             }
             PropagationTimer removal = startTimer(discovery, id, false);

@@ -9,10 +9,11 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/// A subscriber's copy of one service, with what it cost. Every delta must build on what is there.
+/// A subscriber's local view of one service, with traffic counters. Verifies that each delta starts
+/// at the current revision.
 final class CountingSubscriber implements RegistryStreamConnection.Listener {
 
-    /// Version of each instance by id: enough to know whether the copy is right.
+    /// The version of each instance by id, which is enough to verify the view.
     private final Map<String, String> versions = new HashMap<>();
 
     private long revision = -1;
@@ -48,7 +49,8 @@ final class CountingSubscriber implements RegistryStreamConnection.Listener {
         entries = 0;
     }
 
-    /// @throws IOException if this is not `instances` of the new version
+    /// @throws IOException unless the view has exactly `instances` instances, all of the new
+    ///     version
     void verify(int instances) throws IOException {
         long replaced = versions.values().stream().filter("new"::equals).count();
         if (versions.size() != instances || replaced != instances) {
@@ -70,7 +72,7 @@ final class CountingSubscriber implements RegistryStreamConnection.Listener {
         return entries;
     }
 
-    /// Of the last full list.
+    /// Returns the size of the last full instance list.
     long fullBytes() {
         return fullBytes;
     }

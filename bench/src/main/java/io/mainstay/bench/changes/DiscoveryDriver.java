@@ -1,35 +1,38 @@
 package io.mainstay.bench.changes;
 
-/// A registry with subscribers of one service, and instances that come and go. Each call of a change returns the monotonic nanoseconds at
-/// which it began, before anything was sent.
+/// Drives a registry under test: subscribers of one service, and instances that are added and
+/// removed. Each method that makes a change returns its monotonic start time in nanoseconds, taken
+/// before anything is sent.
 public interface DiscoveryDriver extends AutoCloseable {
 
-    /// How an instance comes or goes.
+    /// The ways in which an instance is added or removed.
     enum Change {
         REGISTER,
         CANCEL,
-        /// The connection of its process is closed, with no word before.
+        /// The instance's connection is closed without deregistering.
         KILL,
-        /// Its process says nothing more while its connection stays; from the end of its lease.
+        /// The instance stops sending while its connection stays open. Measured from the expiry of
+        /// its lease.
         SILENCE
     }
 
-    /// Subscribers report to it from now on. One at a time.
+    /// Makes subscribers report to `timer` from now on. Only one timer is active at a time.
     void watch(PropagationTimer timer);
 
     int subscribers();
 
-    /// Registers an instance whose process is alive.
+    /// Registers an instance whose process stays alive.
     long register(String id) throws Exception;
 
     long cancel(String id) throws Exception;
 
-    /// Registers an instance that is killed later, and returns when that is done.
+    /// Registers an instance that is killed later. Returns when it is registered.
     void registerKillable(String id) throws Exception;
 
     long kill(String id) throws Exception;
 
-    /// Registers an instance that says nothing after this, and returns the moment at which its lease ends.
+    /// Registers an instance that sends nothing afterwards. Returns the time at which its lease
+    /// expires.
     long registerSilent(String id) throws Exception;
 
     boolean supports(Change change);

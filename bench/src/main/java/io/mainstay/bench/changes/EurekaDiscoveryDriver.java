@@ -14,10 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 
-/// A Eureka server: subscribers ask for the delta again and again, all together no more than [#POLLS_PER_SECOND] times, so that the server
-/// has time for what it is asked; Eureka's own clients ask each 30 s. An instance that is killed is one that does not beat any more.
+/// Drives a Eureka server. Subscribers poll the delta, at most [#POLLS_PER_SECOND] times per second
+/// in total so that the server is not overloaded. (Eureka's own clients poll every 30 s.) To
+/// Eureka, a killed instance is one that stops sending heartbeats.
 ///
-/// The text of a delta is the same for all who ask at the same time, so it is only looked through, not parsed.
+/// All concurrent pollers get the same delta, so it is only searched, not parsed.
 public final class EurekaDiscoveryDriver implements DiscoveryDriver {
 
     private static final int POLLS_PER_SECOND = 500;
@@ -36,8 +37,8 @@ public final class EurekaDiscoveryDriver implements DiscoveryDriver {
             Executors.newScheduledThreadPool(POLLER_THREADS);
     private volatile @Nullable PropagationTimer timer;
 
-    /// @param leaseSeconds of instances that fall silent
-    /// @param json an instance of `service` by its id and its lease in seconds
+    /// @param leaseSeconds the lease of instances that stop sending heartbeats
+    /// @param json builds the JSON of an instance of `service` from its id and its lease in seconds
     public EurekaDiscoveryDriver(
             int port,
             String service,
@@ -81,7 +82,7 @@ public final class EurekaDiscoveryDriver implements DiscoveryDriver {
                         });
     }
 
-    /// A delta says of each instance what happened last to it.
+    /// A delta contains the latest action for each instance.
     private static void scanDelta(PropagationTimer current, int subscriber, String delta) {
         int at = delta.indexOf("\"instanceId\":\"" + current.id() + "\"");
         if (at < 0) {

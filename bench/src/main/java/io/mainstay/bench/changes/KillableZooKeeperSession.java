@@ -15,7 +15,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 
-/// A session with one ephemeral znode, by hand: ZooKeeper's own client can neither die without a word nor fall silent.
+/// A ZooKeeper session with one ephemeral znode, on a raw socket. The stock client can neither
+/// disconnect without closing its session nor stop sending pings.
 final class KillableZooKeeperSession implements AutoCloseable {
 
     private final Socket socket;
@@ -23,7 +24,7 @@ final class KillableZooKeeperSession implements AutoCloseable {
     private final DataOutputStream out;
     private final long lastSentNanos;
 
-    /// Returns when the znode is there.
+    /// Opens the session and returns when the znode exists.
     KillableZooKeeperSession(int port, String path, byte[] data, int sessionMs) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
@@ -37,13 +38,13 @@ final class KillableZooKeeperSession implements AutoCloseable {
                 new CreateRequest(
                         path, data, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL.toFlag()));
         byte[] response = receive();
-        // xid 4, zxid 8, error 4
+        // Reply header: xid (4 bytes), zxid (8), error code (4).
         if (response.length < 16 || (response[12] | response[13] | response[14] | response[15]) != 0) {
             throw new IOException("ZooKeeper failed to create " + path);
         }
     }
 
-    /// Monotonic nanoseconds of the last that it said.
+    /// Returns the monotonic time of the session's last request.
     long lastSentNanos() {
         return lastSentNanos;
     }

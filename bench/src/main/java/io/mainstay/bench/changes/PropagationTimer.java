@@ -4,7 +4,8 @@ import java.util.BitSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// One change that is waited for: an instance that comes or goes. Subscribers report, each counts once.
+/// Times the propagation of one change: an instance that is added or removed. Subscribers report to
+/// it, and each is counted once.
 public final class PropagationTimer {
 
     private final String id;
@@ -14,8 +15,8 @@ public final class PropagationTimer {
     private long firstSeenNanos;
     private long lastSeenNanos;
 
-    /// @param id of the instance
-    /// @param added false: it goes
+    /// @param id the instance id
+    /// @param added true if the instance is added, false if it is removed
     PropagationTimer(String id, boolean added, int subscribers) {
         this.id = id;
         this.added = added;
@@ -26,7 +27,7 @@ public final class PropagationTimer {
         return id;
     }
 
-    /// `subscriber` knows at this moment that `changedId` is there, or is not.
+    /// Records that `subscriber` now sees the instance `changedId` as present or absent.
     void report(int subscriber, String changedId, boolean present) {
         if (present != added || !changedId.equals(id)) {
             return;
@@ -45,12 +46,13 @@ public final class PropagationTimer {
         remaining.countDown();
     }
 
-    /// Whether all have seen it by then.
+    /// Waits up to `nanos` and returns whether all subscribers have seen the change.
     boolean await(long nanos) throws InterruptedException {
         return remaining.await(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /// Monotonic nanoseconds at which the first subscriber knew; after [#await].
+    /// Returns the monotonic time at which the first subscriber saw the change. Call after
+    /// [#await].
     synchronized long firstSeenNanos() {
         return firstSeenNanos;
     }

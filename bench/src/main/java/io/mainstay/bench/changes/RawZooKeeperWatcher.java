@@ -9,13 +9,14 @@ import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// A subscriber by ZooKeeper's own client alone: one watch over all children, and, as an event has no data, one read for each that comes.
-/// This is less than a `ServiceCache` does.
+/// A subscriber that uses only the plain ZooKeeper client: one watch on all children, and one read
+/// per created znode, because events carry no data. This is less work than a Curator `ServiceCache`
+/// does.
 final class RawZooKeeperWatcher implements AutoCloseable {
 
     private static final int SESSION_MS = 60_000;
 
-    /// Told what this watcher knows.
+    /// Receives the changes that this watcher sees.
     interface ChangeListener {
         void onChange(int subscriber, String id, boolean present);
     }

@@ -17,13 +17,14 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/// A service whose instances are all replaced, one after another, before the eyes of many subscribers. Every instance is a process with a
-/// stream of its own: it drains, a little later it cancels and goes, and a little later its successor registers. All on one thread.
+/// Replaces all instances of a service one after another while many subscribers watch. Each
+/// instance simulates a process with its own stream: it drains, then cancels and disconnects, and
+/// then its successor registers. Runs on one thread.
 public final class RollingRestartDriver implements AutoCloseable {
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /// From draining to the end, and from there to the successor.
+    /// Delay from the drain to the cancel, and from the cancel to the successor's registration.
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long DRAIN = 1;
@@ -41,14 +42,16 @@ public final class RollingRestartDriver implements AutoCloseable {
     private int drained;
     private long lastRevision;
 
-    /// What the subscribers saw.
+    /// The traffic that the subscribers received.
     ///
-    /// @param changes what happened to instances: each drains, goes and comes
-    /// @param updates pushes that all subscribers got together, `entries` instances in them,
-    ///     `bytes` all that came over their connections
-    /// @param fullBytes one subscriber's full list
-    /// @param lastChangeLagNanos from the last acknowledgement until the last subscriber had the
-    ///     last change; 0 if it was not later
+    /// @param changes the number of instance changes: a drain, a cancel and a registration per
+    ///     instance
+    /// @param updates the pushes received by all subscribers together
+    /// @param entries the instances in those pushes
+    /// @param bytes all bytes received on the subscribers' connections
+    /// @param fullBytes the size of one subscriber's full instance list
+    /// @param lastChangeLagNanos the time from the last ack until the last subscriber had the last
+    ///     change; 0 if all had it by then
     public record SubscriberStats(
             long changes,
             long updates,
@@ -57,7 +60,7 @@ public final class RollingRestartDriver implements AutoCloseable {
             long fullBytes,
             long lastChangeLagNanos) {}
 
-    /// Registers and subscribes.
+    /// Registers the instances and connects the subscribers.
     public RollingRestartDriver(int port, String service, int instances, int subscribers)
             throws IOException {
         this.port = port;
@@ -88,7 +91,7 @@ public final class RollingRestartDriver implements AutoCloseable {
         return loop.add(
                 new RegistryStreamConnection(
                         port,
-                        // The lease is longer than the restart: beats are no part of this.
+                        // The lease outlasts the restart, so no heartbeats are needed.
                         Hello.newBuilder()
                                 .setClientId(UUID.randomUUID().toString())
                                 .setLeaseMs(3_600_000)
@@ -96,7 +99,8 @@ public final class RollingRestartDriver implements AutoCloseable {
                         listener));
     }
 
-    /// A process with its instance; `version` makes the successor another one.
+    /// Opens a stream and registers its instance. `version` distinguishes the successor from the
+    /// original.
     private RegistryStreamConnection startInstance(int number, String version) throws IOException {
         RegistryStreamConnection connection = openStream(this::onFrame);
         ClientFrame.Builder frame = BenchRegisterFrames.of(service, "i" + number, REGISTER);
@@ -138,7 +142,8 @@ public final class RollingRestartDriver implements AutoCloseable {
         }
     }
 
-    /// Replaces all instances, evenly spread over `nanos`, and waits until everybody knows.
+    /// Replaces all instances, evenly spread over `nanos`, and waits until all subscribers are up
+    /// to date.
     public SubscriberStats run(long nanos) throws IOException {
         views.forEach(CountingSubscriber::resetCounters);
         long bytes = bytesIn();

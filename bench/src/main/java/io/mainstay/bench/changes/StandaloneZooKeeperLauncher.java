@@ -5,7 +5,8 @@ import org.apache.zookeeper.server.ZooKeeperServerMain;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// ZooKeeper's own server, one of them, with its clock as fine as that of a node's leases. Two arguments: port and data directory.
+/// Runs a standalone Apache ZooKeeper server whose tick matches the lease granularity of a Mainstay
+/// node. Arguments: the port and the data directory.
 public final class StandaloneZooKeeperLauncher {
 
     private StandaloneZooKeeperLauncher() {}

@@ -22,7 +22,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A node by the streaming protocol: each subscriber is a stream, so is each instance that is killed or falls silent.
+/// Drives a Mainstay node over the streaming protocol. Each subscriber has its own stream, as does
+/// each instance that is killed or stops sending heartbeats.
 public final class StreamDiscoveryDriver implements DiscoveryDriver {
 
     private static final int TIMEOUT_SECONDS = 60;
@@ -44,7 +45,7 @@ public final class StreamDiscoveryDriver implements DiscoveryDriver {
     private volatile boolean closing;
     private volatile @Nullable Exception readFailure;
 
-    /// @param leaseMs of instances that fall silent
+    /// @param leaseMs the lease of instances that stop sending heartbeats
     public StreamDiscoveryDriver(int port, String service, int subscribers, int leaseMs)
             throws IOException, InterruptedException {
         this.port = port;
@@ -125,7 +126,8 @@ public final class StreamDiscoveryDriver implements DiscoveryDriver {
         }
     }
 
-    /// Registers over `connection` and returns when it is done: the moment before it was sent.
+    /// Registers an instance over `connection` and waits for the result. Returns the time just
+    /// before the request was sent.
     private long register(RegistryStreamConnection connection, String id) throws IOException, InterruptedException {
         long requestId = requestIds.incrementAndGet();
         return sendAndAwait(requestId, connection, BenchRegisterFrames.of(service, id, requestId));

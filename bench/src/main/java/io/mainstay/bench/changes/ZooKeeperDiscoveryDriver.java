@@ -22,9 +22,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// ZooKeeper as its users have it: instances are ephemeral znodes of curator-x-discovery, each with
-/// a session of its own if it is to be killed; subscribers are its `ServiceCache`, or, where a
-/// thousand of them do not fit into one process, [RawZooKeeperWatcher].
+/// Drives ZooKeeper the way applications use it for discovery. Instances are ephemeral znodes of
+/// curator-x-discovery; one that will be killed has its own session. Subscribers are Curator
+/// `ServiceCache`s, or [RawZooKeeperWatcher]s where a thousand caches would not fit into one
+/// process.
 public final class ZooKeeperDiscoveryDriver implements DiscoveryDriver {
 
     private static final int INITIAL_INSTANCES = 20;
@@ -44,8 +45,8 @@ public final class ZooKeeperDiscoveryDriver implements DiscoveryDriver {
     private final List<AutoCloseable> watchers = new ArrayList<>();
     private volatile @Nullable PropagationTimer timer;
 
-    /// @param sessionMs timeout of the sessions that are killed
-    /// @param raw subscribers are [RawZooKeeperWatcher]
+    /// @param sessionMs the timeout of the sessions that are killed
+    /// @param raw whether the subscribers are [RawZooKeeperWatcher]s
     public ZooKeeperDiscoveryDriver(int port, String service, int subscribers, int sessionMs, boolean raw)
             throws Exception {
         this.port = port;
@@ -93,7 +94,8 @@ public final class ZooKeeperDiscoveryDriver implements DiscoveryDriver {
                 .build();
     }
 
-    /// As an application does it: a client, a discovery, a cache that listens.
+    /// Subscribes as an application would: with its own client, service discovery and cache
+    /// listener.
     private AutoCloseable startCachingSubscriber(int subscriber) throws Exception {
         CuratorFramework curator = startCurator(LONG_SESSION_MS);
         ServiceCache<Void> cache = startDiscovery(curator).serviceCacheBuilder().name(service).build();
@@ -170,7 +172,8 @@ public final class ZooKeeperDiscoveryDriver implements DiscoveryDriver {
                         sessionMs));
     }
 
-    /// The session stays until its timeout: the end of a connection means nothing to ZooKeeper.
+    /// The session lasts until its timeout, because ZooKeeper does not expire it when the
+    /// connection closes.
     @Override
     public long kill(String id) throws Exception {
         KillableZooKeeperSession session = killableSessions.remove(id);

@@ -1,9 +1,9 @@
-/// How long it takes until everybody knows: one change, many subscribers, each with a connection of
-/// its own.
+/// Measures how long a registry change takes to reach many subscribers, each with its own
+/// connection.
 ///
-/// [DiscoveryDriver] is what is asked of each system, [StreamDiscoveryDriver],
-/// [ZooKeeperDiscoveryDriver] and [EurekaDiscoveryDriver] are the systems, [PropagationTimer] is
-/// the stop watch.
+/// Start with [DiscoveryDriver], the interface to a system under test. [StreamDiscoveryDriver],
+/// [ZooKeeperDiscoveryDriver] and [EurekaDiscoveryDriver] implement it. [PropagationTimer] times
+/// one change.
 @NullMarked
 package io.mainstay.bench.changes;
 

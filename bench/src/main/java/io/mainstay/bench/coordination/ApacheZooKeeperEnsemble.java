@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Three ZooKeepers.
+/// An ensemble of three Apache ZooKeeper processes.
 final class ApacheZooKeeperEnsemble implements BenchEnsemble {
 
     private final List<ServerProcess> servers = new ArrayList<>();
@@ -46,7 +46,7 @@ final class ApacheZooKeeperEnsemble implements BenchEnsemble {
             Path log = workDirectory.resolve("zookeeper-" + i + ".log");
             servers.add(ServerProcess.start("ZooKeeper", command, ports.get(i - 1), log));
         }
-        // None serves before most of them are there.
+        // No server grants sessions before a quorum is running.
         for (ServerProcess server : servers) {
             RawZooKeeperClient.awaitSession(server.port());
         }

@@ -9,30 +9,31 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/// Three servers that keep one tree together, numbered from 0.
+/// A three-server ensemble under test, either Mainstay or Apache ZooKeeper. Servers are numbered
+/// from 0.
 interface BenchEnsemble extends AutoCloseable {
 
     int SIZE = 3;
 
-    /// Between two questions who leads.
+    /// Interval between attempts to find the leader.
     int LEADER_POLL_MS = 20;
 
     String name();
 
-    /// Where clients of ZooKeeper connect.
+    /// Returns the server's ZooKeeper client port.
     int port(int server) throws IOException;
 
     long pid(int server);
 
     void kill(int server) throws InterruptedException;
 
-    /// With the data that it had; returns when all of them are together again.
+    /// Restarts a server with its existing data. Returns when it has rejoined the ensemble.
     void restart(int server) throws IOException, InterruptedException;
 
     @Override
     void close();
 
-    /// By the word `srvr`, which both sorts of servers answer.
+    /// Finds the leader with the four-letter command `srvr`, which both products support.
     default int findLeader() throws IOException, InterruptedException {
         while (true) {
             for (int i = 0; i < SIZE; i++) {
@@ -48,7 +49,7 @@ interface BenchEnsemble extends AutoCloseable {
         }
     }
 
-    /// Of all of them since their start.
+    /// Returns the total CPU time of all servers since they started.
     default double cpuSeconds() throws IOException {
         double all = 0;
         for (int i = 0; i < SIZE; i++) {

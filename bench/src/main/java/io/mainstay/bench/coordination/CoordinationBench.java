@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
-/// Creates, changes and reads znodes of a node and of a ZooKeeper, in turn.
+/// Compares creating, updating and reading znodes on a Mainstay node and on Apache ZooKeeper,
+/// alternately.
 @Command(
         name = "coordination",
         description =
@@ -25,7 +26,7 @@ public final class CoordinationBench implements Callable<Integer> {
 
     private static final List<String> OPERATIONS = List.of("create", "set", "get");
 
-    /// Long enough for a snapshot of each server.
+    /// Long enough for each server to write a snapshot.
     private static final int LARGE_TREE_SECONDS = 45;
 
     @Option(names = "--java", required = true, hidden = true)
@@ -112,7 +113,7 @@ public final class CoordinationBench implements Callable<Integer> {
     private void runStandalone(List<ServerProcess> servers, Path workDirectory) throws Exception {
         for (ServerProcess server : servers) {
             RawZooKeeperClient.awaitSession(server.port());
-            // Compiled code is what is compared.
+            // Warm up the JIT, so that compiled code is compared.
             new ZnodeLoad("create", 4, 32, 2 * seconds).run(server.port());
             new ZnodeLoad("get", 4, 32, seconds).run(server.port());
         }
@@ -164,7 +165,7 @@ public final class CoordinationBench implements Callable<Integer> {
             for (int count : clients) {
                 for (int window : windows) {
                     for (ServerProcess server : servers) {
-                        // Compiled code is what is compared, and each case has some of its own.
+                        // Warm up the JIT again, because each case has its own code paths.
                         new ZnodeLoad(operation, count, window, warmUp, bytes).run(server.port());
                     }
                     for (int round = 0; round < rounds; round++) {
@@ -187,7 +188,8 @@ public final class CoordinationBench implements Callable<Integer> {
                 "zookeeper.max-connections-per-address=100000");
     }
 
-    /// @param main takes a port and `data`; its log lies beside that
+    /// @param main a class that takes a port and `data` as its arguments; its log is written next
+    ///     to `data`
     private ServerProcess startPeer(String name, Class<?> main, Path data)
             throws IOException, InterruptedException {
         int port = ServerProcess.freePort();

@@ -4,14 +4,14 @@ import io.mainstay.bench.process.RoundMedians;
 
 import java.util.List;
 
-/// Changes and reads at the leader of three servers, in turn with others.
+/// Measures writes and reads on the leader of each three-server ensemble, alternately.
 ///
-/// @param warmUp seconds of each load before it is measured, for one server
+/// @param warmUp the warm-up seconds per load that a single server would need
 record EnsembleThroughputScenario(int seconds, int warmUp, int rounds) {
 
     private static final int CLIENTS = 16;
 
-    /// Three JVMs that share their cores take so many times as long until the way of a change is compiled.
+    /// Three JVMs that share their cores need this many times longer to JIT-compile the write path.
     private static final int FIRST_WARM_UP_FACTOR = 8;
 
     void run(List<BenchEnsemble> ensembles) throws Exception {

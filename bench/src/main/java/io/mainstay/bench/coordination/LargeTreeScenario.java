@@ -11,10 +11,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// A tree with very many znodes of 100 bytes: the heap that it takes, changes while snapshots of it are written, and a start after a kill.
+/// Builds a very large tree of 100-byte znodes. Measures its heap usage, writes during snapshots,
+/// and the restart time after a kill.
 ///
-/// @param znodes in all, a thousand below each parent
-/// @param seconds of changes; both servers write a snapshot within a minute of them
+/// @param znodes the total number of znodes, a thousand per parent
+/// @param seconds the duration of the write load; both servers write a snapshot within a minute of
+///     it
 record LargeTreeScenario(String java, int znodes, int seconds) {
 
     private static final int ZNODES_PER_PARENT = 1_000;
@@ -22,7 +24,7 @@ record LargeTreeScenario(String java, int znodes, int seconds) {
     private static final int CLIENTS = 16;
     private static final int DATA_BYTES = 100;
 
-    /// The servers are started again on the way: those in the list are replaced.
+    /// Restarts each server and replaces its entry in `servers`.
     void run(List<ServerProcess> servers) throws Exception {
         System.out.printf("%n%,d znodes of %d bytes%n", znodes, DATA_BYTES);
         System.out.printf(

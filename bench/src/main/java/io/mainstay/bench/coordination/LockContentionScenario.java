@@ -14,9 +14,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Clients that take one lock by Curator's recipe and give it back at once: how often it changes hands.
+/// Measures lock handovers per second among clients that acquire one lock with Curator's recipe and
+/// release it immediately.
 ///
-/// @param contenders numbers of clients, each with a connection of its own
+/// @param contenders the client counts to measure; each client has its own connection
 record LockContentionScenario(List<Integer> contenders, int seconds, int rounds) {
 
     private static final String PATH = "/lock";

@@ -13,7 +13,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/// One client with a session, as bare as can be: it sends some requests with one write and reads their answers. ZooKeeper's own client costs about as much as a server.
+/// Minimal ZooKeeper client with one session. It sends several requests in one write and then reads
+/// their responses. The stock client is not used because it needs about as much CPU as a server.
 final class RawZooKeeperClient implements AutoCloseable {
 
     static final int CREATE = 1;
@@ -36,7 +37,7 @@ final class RawZooKeeperClient implements AutoCloseable {
         this(port, READ_BYTES);
     }
 
-    /// @param readBytes of answers that are read at one time
+    /// @param readBytes the size of the read buffer for responses
     RawZooKeeperClient(int port, int readBytes) throws IOException {
         channel = SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         Socket socket = channel.socket();
@@ -56,7 +57,8 @@ final class RawZooKeeperClient implements AutoCloseable {
         in.skipNBytes(in.readInt());
     }
 
-    /// Waits until a server that listens gives sessions: it may take connections before it has read its data, or has others to agree with, and end them.
+    /// Waits until a listening server grants sessions. A server may accept and then close
+    /// connections while it loads its data or has no quorum.
     static void awaitSession(int port) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_TIMEOUT_SECONDS);
         while (true) {
@@ -106,13 +108,13 @@ final class RawZooKeeperClient implements AutoCloseable {
         requests.writeBoolean(false);
     }
 
-    /// As [#get], and this session is told of the next change: see [WatchEventAwaiter].
+    /// Like [#get], but also sets a watch for the next change. See [WatchEventAwaiter].
     void watch(String path) throws IOException {
         beginRequest(GET, path, 1);
         requests.writeBoolean(true);
     }
 
-    /// On which a session that has no request is told of changes.
+    /// Returns the channel, on which a session without pending requests receives watch events.
     SocketChannel channel() {
         return channel;
     }
@@ -122,9 +124,10 @@ final class RawZooKeeperClient implements AutoCloseable {
         bytes.reset();
     }
 
-    /// Reads one answer.
+    /// Reads one response.
     ///
-    /// @throws IOException if it is an error: a run that measures refusals says nothing
+    /// @throws IOException if the response is an error, because measuring rejected requests is
+    ///     meaningless
     void readResponse() throws IOException {
         int length = in.readInt();
         in.skipNBytes(Integer.BYTES + Long.BYTES);

@@ -15,8 +15,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a request costs in the operating system alone: a server that keeps no znodes and checks nothing. It writes the frames of changes to a file, syncs once for
-/// all that have come, and says to each request that it went well. One thread.
+/// A minimal single-threaded server that shows the operating system's cost of a request. It stores
+/// no znodes and validates nothing. It appends the frames of write requests to a file, syncs once
+/// per batch, and responds to every request with success.
 public final class SyncOnlyServer {
 
     private static final int FILE_BYTES = 64 << 20;
@@ -24,10 +25,10 @@ public final class SyncOnlyServer {
     private static final int READ_BYTES = 64 << 10;
     private static final int BACKLOG = 1_024;
 
-    /// Length, number, zxid and error.
+    /// Length, xid, zxid and error code.
     private static final int RESPONSE_HEADER_BYTES = 20;
 
-    /// Length, number and type.
+    /// Length, xid and request type.
     private static final int REQUEST_HEADER_BYTES = 12;
 
     private final FileChannel file;
@@ -50,7 +51,7 @@ public final class SyncOnlyServer {
         this.file = file;
     }
 
-    /// @param args a port of loopback, and a file that is not there
+    /// @param args a loopback port, and the path of a file that does not exist yet
     public static void main(String[] args) throws IOException {
         try (FileChannel file =
                         FileChannel.open(
@@ -59,7 +60,7 @@ public final class SyncOnlyServer {
                                 StandardOpenOption.WRITE);
                 Selector selector = Selector.open();
                 ServerSocketChannel serverChannel = ServerSocketChannel.open()) {
-            // A sync is quickest where the file has its blocks already.
+            // Preallocate the file, because a sync is fastest when the blocks already exist.
             for (int at = 0; at < FILE_BYTES; at += PAGE_BYTES) {
                 file.write(ByteBuffer.allocate(PAGE_BYTES), at);
             }

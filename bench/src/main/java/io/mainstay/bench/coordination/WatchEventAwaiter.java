@@ -10,11 +10,13 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Finds out when the last of many sessions has heard of one change, with next to no work while the server tells them: clients on other machines would take none of its
-/// processors either.
+/// Detects when the last of many sessions has received a watch event. It uses almost no CPU while
+/// the server sends the events, just as clients on other machines would use none of the server's
+/// CPU.
 ///
-/// It looks at one session until that is told, then at the next, in an order that no server knows. So it is held up again and again until all but a few are told, and
-/// does most of its reading afterwards.
+/// It polls one session until that has its event, then the next, in an order that the server cannot
+/// know. It therefore mostly waits until nearly all sessions are notified, and does most of its
+/// reading afterwards.
 final class WatchEventAwaiter implements AutoCloseable {
 
     private static final int MAX_EVENT_BYTES = 4_096;
@@ -24,8 +26,8 @@ final class WatchEventAwaiter implements AutoCloseable {
     private final List<RawZooKeeperClient> sessions;
     private final ByteBuffer event = ByteBuffer.allocateDirect(MAX_EVENT_BYTES);
 
-    /// @param sessions have no request without an answer, and are not used otherwise until this is
-    ///     closed
+    /// @param sessions must have no pending requests, and must not be used elsewhere until this
+    ///     object is closed
     WatchEventAwaiter(List<RawZooKeeperClient> sessions) throws IOException {
         this.sessions = new ArrayList<>(sessions);
         Collections.shuffle(this.sessions, new Random(sessions.size()));
@@ -34,7 +36,8 @@ final class WatchEventAwaiter implements AutoCloseable {
         }
     }
 
-    /// Waits until each of them was told; returns when the last one was that had to be waited for, by [System#nanoTime].
+    /// Waits until every session has received its event. Returns the [System#nanoTime] of the last
+    /// event that it had to wait for.
     long await() throws IOException {
         long startNanos = System.nanoTime();
         long last = startNanos;

@@ -11,18 +11,19 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// One change of a znode that many sessions watch: how long until the last of them is told.
+/// Changes a znode that many sessions watch, and measures the time until the last session is
+/// notified.
 ///
-/// @param counts of sessions
+/// @param counts the session counts to measure
 record WatchFanOutScenario(List<Integer> counts, int rounds) {
 
     private static final int READ_BYTES = 256;
     private static final int CONNECT_CONCURRENCY = 64;
 
-    /// For all of them to wait for the event before it comes.
+    /// Delay before the change, so that all watchers are already waiting for the event.
     private static final int SETTLE_MS = 300;
 
-    /// Rounds before those that are shown: compiled code is what is compared.
+    /// Unreported rounds that warm up the JIT, so that compiled code is compared.
     private static final int WARM_UP_ROUNDS = 4;
 
     void run(List<ServerProcess> servers) throws Exception {
@@ -88,7 +89,7 @@ record WatchFanOutScenario(List<Integer> counts, int rounds) {
         session.readResponse();
     }
 
-    /// Returns the milliseconds until the last one was told.
+    /// Returns the milliseconds until the last watcher was notified.
     private static double measureRound(
             RawZooKeeperClient writer, String path, List<RawZooKeeperClient> watchers, ExecutorService threads)
             throws Exception {

@@ -10,11 +10,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Clients that each ask so many things at one time, again and again for some seconds.
+/// A closed-loop znode load: each client repeatedly sends a window of requests for a fixed time.
 ///
 /// @param operation `create`, `set` or `get`
-/// @param window requests of one client under way
-/// @param bytes of each znode's data
+/// @param window in-flight requests per client
+/// @param bytes the data size of each znode
 record ZnodeLoad(String operation, int clients, int window, int seconds, int bytes) {
 
     static final int DEFAULT_BYTES = 100;
@@ -26,7 +26,7 @@ record ZnodeLoad(String operation, int clients, int window, int seconds, int byt
         this(operation, clients, window, seconds, DEFAULT_BYTES);
     }
 
-    /// @param micros each request's time, in order
+    /// @param micros the latency of each request, sorted
     record Result(long requests, double seconds, long[] micros) {
 
         long percentile(double fraction) {

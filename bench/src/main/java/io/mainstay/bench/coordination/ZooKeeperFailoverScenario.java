@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The leader of three servers is killed while a stock client writes: how long it could not, and whether sessions ended.
+/// Kills the leader of a three-server ensemble while a stock client writes. Measures how long
+/// writes are unavailable and whether sessions expire.
 final class ZooKeeperFailoverScenario {
 
     private static final int SESSION_MS = 10_000;
@@ -55,7 +56,7 @@ final class ZooKeeperFailoverScenario {
         }
     }
 
-    /// Waits for a change that was answered after `since`.
+    /// Waits for a write that was acknowledged after `since`.
     private static void awaitWriteAfter(AtomicLong lastWriteNanos, long since) throws InterruptedException {
         while (lastWriteNanos.get() == 0 || lastWriteNanos.get() - since < 0) {
             Thread.sleep(PAUSE_MS);
@@ -81,7 +82,7 @@ final class ZooKeeperFailoverScenario {
             } catch (KeeperException.NodeExistsException alreadyCreated) {
                 created = true;
             } catch (KeeperException e) {
-                // The client looks for another server; this asks again at once.
+                // The client reconnects to another server; retry immediately.
             } catch (InterruptedException interrupted) {
                 return;
             }

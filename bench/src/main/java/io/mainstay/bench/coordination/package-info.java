@@ -1,4 +1,5 @@
-/// Znodes: a node beside a ZooKeeper. Start with [CoordinationBench].
+/// Benchmarks of znode operations that compare a Mainstay node with Apache ZooKeeper. Start with
+/// [CoordinationBench].
 @NullMarked
 package io.mainstay.bench.coordination;
 

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A gateway in a process of its own.
+/// A gateway under test, running in its own process.
 record BenchGatewayProcess(String name, int port, Process process) implements AutoCloseable {
 
     private static final double TICKS_PER_SECOND = 100;
@@ -19,7 +19,7 @@ record BenchGatewayProcess(String name, int port, Process process) implements Au
         }
     }
 
-    /// Starts it and waits until it takes connections.
+    /// Starts the process and waits until it accepts connections.
     static BenchGatewayProcess start(String name, int port, Path log, List<String> command)
             throws IOException, InterruptedException {
         Process process =
@@ -46,7 +46,7 @@ record BenchGatewayProcess(String name, int port, Process process) implements Au
         }
     }
 
-    /// Processor time since its start; nginx has a process that works for the one that was started.
+    /// Returns the CPU time since startup. Includes child processes, because nginx forks a worker.
     double cpuSeconds() throws IOException {
         double seconds = cpuSeconds(process.toHandle());
         for (ProcessHandle worker : process.toHandle().children().toList()) {

@@ -16,7 +16,8 @@ import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What a request costs each gateway: its processor time, since the load runs on the same machine.
+/// Measures each gateway's cost per request. The cost is CPU time, because the load generator runs
+/// on the same machine.
 @Command(
         name = "gateway",
         description =

@@ -2,12 +2,13 @@ package io.mainstay.bench.gateway;
 
 import java.nio.file.Path;
 
-/// The same routes for each gateway: so many that nobody asks for, then the one that everybody does.
+/// Generates the same routes for each gateway: many that no request matches, then the one that all
+/// requests match.
 final class GatewayBenchConfigs {
 
     private GatewayBenchConfigs() {}
 
-    /// nginx as the service: one kilobyte and 64 of them.
+    /// Configures nginx as the upstream service, with responses of 1 KiB and 64 KiB.
     static String upstream(Path directory, int port) {
         return nginx(
                 directory,
@@ -42,9 +43,10 @@ final class GatewayBenchConfigs {
                         .formatted(upstreamPort, port, locations));
     }
 
-    /// Prefixes of paths are looked up in a file, as HAProxy's manual advises for many of them.
+    /// Looks up path prefixes in a map file, as HAProxy's manual recommends for large numbers of
+    /// them.
     ///
-    /// @param prefixes that file, see [#prefixes]
+    /// @param prefixes the map file; see [#prefixes]
     static String haproxy(int port, int upstreamPort, Path prefixes) {
         return """
                global

@@ -1,4 +1,5 @@
-/// Gateways beside each other, before the same nginx and loaded by `wrk`, in turn in one run. Start with [GatewayBench].
+/// Gateway benchmarks. All gateways proxy to the same nginx upstream under load from `wrk`, and are
+/// measured alternately within one run. Start with [GatewayBench].
 @NullMarked
 package io.mainstay.bench.gateway;
 

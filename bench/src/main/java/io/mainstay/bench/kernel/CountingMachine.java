@@ -5,7 +5,7 @@ import io.mainstay.kernel.group.StateMachine;
 
 import java.nio.ByteBuffer;
 
-/// The cheapest machine there is: the bench measures what lies below a machine.
+/// A state machine that only counts commands, so that the benchmark measures the layers below it.
 final class CountingMachine implements StateMachine<ByteBuffer, Long> {
 
     private long count;

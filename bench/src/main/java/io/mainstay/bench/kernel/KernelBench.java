@@ -15,8 +15,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Commands through the log of one voter, in turn with what the disk can do without us, and of three voters. Ratios and processor seconds
-/// are the figures; wall time on a shared machine says little.
+/// Measures command throughput through the raft log: with one voter, alternating with the raw disk,
+/// and with three voters. The results that matter are ratios and CPU seconds, because wall time on
+/// a shared machine is unreliable.
 @Command(
         name = "kernel",
         description =
@@ -137,7 +138,8 @@ public final class KernelBench implements Callable<Integer> {
         }
     }
 
-    /// Three journals on one disk: three times the syncs of one voter.
+    /// The three journals share one disk, which therefore handles three times the syncs of one
+    /// voter.
     private void measureThreeVoters(Path data) throws IOException, InterruptedException {
         try (ThreeVoterCluster cluster = new ThreeVoterCluster(data)) {
             cluster.run(KIB, 1_024, TimeUnit.SECONDS.toNanos(5), new Histogram(3));

@@ -13,13 +13,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
-/// Proposes one command a time, as many under way as were asked for, for a while.
+/// Proposes single commands for a fixed time and keeps a given number of them in flight.
 final class ProposalLoad {
 
     private ProposalLoad() {}
 
-    /// @param groupOf which raft group takes the command of that number
-    /// @param latency gets the nanoseconds from proposal to answer of each
+    /// @param groupOf maps a command's sequence number to its raft group
+    /// @param latency receives each command's latency from proposal to outcome, in nanoseconds
     static ThroughputResult run(
             LongFunction<RaftGroup> groupOf,
             int payloadBytes,
@@ -45,7 +45,7 @@ final class ProposalLoad {
                                     if (!(outcome instanceof ProposalOutcome.Applied)) {
                                         failed.incrementAndGet();
                                     }
-                                    // All answers come on the one apply thread.
+                                    // All outcomes arrive on the single apply thread.
                                     latency.recordValue(System.nanoTime() - proposedAtNanos);
                                     window.release();
                                 });

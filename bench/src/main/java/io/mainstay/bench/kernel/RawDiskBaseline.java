@@ -8,7 +8,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// The ceiling: one thread that appends a whole window at once to a zero-filled file and syncs its data, over and over.
+/// Measures the disk's throughput limit. One thread repeatedly appends a full window to a
+/// zero-filled file and calls fdatasync.
 public final class RawDiskBaseline implements AutoCloseable {
 
     private static final int FILE_BYTES = 256 << 20;
@@ -48,7 +49,8 @@ public final class RawDiskBaseline implements AutoCloseable {
                 ThroughputResult.processCpuSeconds() - cpuBefore);
     }
 
-    /// What an fdatasync takes after each append of `bytes`, for `nanos`; in microseconds.
+    /// Appends `bytes` repeatedly for `nanos`, and returns the latency of the fdatasync after each
+    /// append, in microseconds.
     public Histogram measureSyncLatency(int bytes, long nanos) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocateDirect(bytes);
         Histogram micros = new Histogram(3);

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// The raft groups of one voter on a real disk, as a node runs them, without heads.
+/// The raft groups of a single voter on a real disk, as a node runs them, without protocol heads.
 final class SingleVoterKernel implements AutoCloseable {
 
     private static final int DATA_GROUPS = 8;
@@ -36,10 +36,10 @@ final class SingleVoterKernel implements AutoCloseable {
         }
     }
 
-    /// Proposes one command a time, `inFlight` under way in all, to the first `groupCount` data
-    /// groups in turn.
+    /// Proposes single commands round-robin to the first `groupCount` data groups, with `inFlight`
+    /// pending in total.
     ///
-    /// @param latency gets the nanoseconds from proposal to answer of each
+    /// @param latency receives each command's latency from proposal to outcome, in nanoseconds
     ThroughputResult run(int payloadBytes, int inFlight, int groupCount, long nanos, Histogram latency)
             throws InterruptedException {
         return ProposalLoad.run(
@@ -50,7 +50,7 @@ final class SingleVoterKernel implements AutoCloseable {
                 latency);
     }
 
-    /// Processor time of this process over `nanos` without any load, in seconds per second.
+    /// Returns the CPU usage of this process while it is idle for `nanos`, in cores.
     static double idleCores(long nanos) throws InterruptedException {
         double before = ThroughputResult.processCpuSeconds();
         long start = System.nanoTime();

@@ -25,7 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Three nodes of one raft group in this process, each with its own journal, linked by TCP over loopback.
+/// Three voters of one raft group in this process, each with its own journal, connected by TCP over
+/// loopback.
 final class ThreeVoterCluster implements AutoCloseable {
 
     private static final int VOTERS = 3;

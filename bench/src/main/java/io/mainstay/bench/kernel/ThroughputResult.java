@@ -2,9 +2,11 @@ package io.mainstay.bench.kernel;
 
 import java.lang.management.ManagementFactory;
 
-/// @param commands answered commands
-/// @param payloadBytes bytes of each
-/// @param cpuSeconds processor time of this whole process meanwhile, its load generator included
+/// The result of one throughput measurement.
+///
+/// @param commands the number of completed commands
+/// @param payloadBytes the payload size of each
+/// @param cpuSeconds the CPU time of the whole process, including the load generator
 public record ThroughputResult(long commands, int payloadBytes, double seconds, double cpuSeconds) {
 
     public double perSecond() {

@@ -1,4 +1,5 @@
-/// `./mainstay bench kernel`: the journal and the raft groups of one voter against bare appends and syncs.
+/// `./mainstay bench kernel`: compares the journal and the raft groups of a single voter with raw
+/// appends and syncs. Start with [KernelBench].
 @NullMarked
 package io.mainstay.bench.kernel;
 

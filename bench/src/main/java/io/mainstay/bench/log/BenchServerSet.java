@@ -49,7 +49,7 @@ record BenchServerSet(String name, List<ServerProcess> members) {
 
     /// Starts Mainstay; several nodes bootstrap one cluster.
     ///
-    /// @param workDirectory gets a directory `mainstay-N` for each node
+    /// @param workDirectory gets a subdirectory `mainstay-N` for each node
     static BenchServerSet startNodes(String java, String classpath, Path workDirectory, int count)
             throws IOException, InterruptedException {
         List<String> peers = new ArrayList<>();
@@ -75,7 +75,7 @@ record BenchServerSet(String name, List<ServerProcess> members) {
         return String.join(",", members.stream().map(member -> "127.0.0.1:" + member.port()).toList());
     }
 
-    /// Processor time of all members since their start.
+    /// Returns the total CPU time of all members since they started.
     double cpuSeconds() throws IOException {
         double seconds = 0;
         for (ServerProcess member : members) {

@@ -17,7 +17,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Records written to topics of a node and of Kafka's brokers, and read again, in turn, with Kafka's own client.
+/// Compares writing and reading records on Mainstay and on Kafka brokers, alternately, with Kafka's
+/// own client.
 @Command(
         name = "kafka",
         description =
@@ -25,16 +26,16 @@ import java.util.stream.Stream;
         mixinStandardHelpOptions = true)
 public final class KafkaBench implements Callable<Integer> {
 
-    /// `batch.size` of Kafka's producer.
+    /// The default `batch.size` of Kafka's producer.
     private static final int DEFAULT_BATCH_BYTES = 16_384;
 
     private static final int LARGE_BATCH_BYTES = 262_144;
     private static final int RECORD_BYTES = 1_024;
 
-    /// Its rates print as NaN.
+    /// Placeholder whose rates print as NaN.
     private static final LoadResult NOT_MEASURED = new LoadResult(0, 0, 0, 0);
 
-    /// Of one topic: a Kafka broker makes no more of them at a time.
+    /// Max partitions per topic. A Kafka broker does not create more at once.
     private static final int MAX_PARTITIONS = 2_000;
 
     @Option(names = "--java", required = true, hidden = true)
@@ -159,7 +160,7 @@ public final class KafkaBench implements Callable<Integer> {
         }
     }
 
-    /// Gigabytes of records; logs stay.
+    /// Deletes a data directory, which holds gigabytes of records. The server logs are kept.
     private static void deleteRecursively(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;
@@ -171,7 +172,7 @@ public final class KafkaBench implements Callable<Integer> {
         }
     }
 
-    /// Compiled code is what is compared.
+    /// Warms up the JIT, so that compiled code is compared.
     private void warmUp(KafkaLoadClient client) throws Exception {
         for (int size : sizes) {
             String topic = createTopic(client, partitions);
@@ -225,7 +226,9 @@ public final class KafkaBench implements Callable<Integer> {
         return client.writeAndRead(topic, partitions, size, durationSeconds, DEFAULT_BATCH_BYTES);
     }
 
-    /// From its beginning, again and again for as long as a write takes: one pass is over in a second or two, in which a server still does what follows from the write.
+    /// Reads the topic from the beginning repeatedly, for as long as the write load lasted. A
+    /// single pass takes only a second or two, while the server is still doing follow-up work for
+    /// the writes.
     private LoadResult readRepeatedly(KafkaLoadClient client, String topic) throws IOException {
         LoadResult all = client.read(topic, partitions);
         while (all.seconds() < seconds) {
@@ -270,7 +273,8 @@ public final class KafkaBench implements Callable<Integer> {
                             topic, partitions, RECORD_BYTES, Integer.MAX_VALUE, bytes, LARGE_BATCH_BYTES);
             for (int round = 0; round < rounds; round++) {
                 LoadResult read = readRepeatedly(client, topic);
-                // The bare reader asks one server for all partitions.
+                // The raw reader fetches all partitions from one server, so it is skipped for a
+                // cluster.
                 LoadResult bare =
                         cluster
                                 ? NOT_MEASURED
@@ -297,7 +301,7 @@ public final class KafkaBench implements Callable<Integer> {
                 "server", "partitions", "assigned", "records/s", "p50 ms", "p99 ms", "CPU us/rec");
         for (KafkaLoadClient client : clients) {
             List<String> small = List.of(createTopic(client, partitions));
-            // Compiled code is what is compared.
+            // Warm up the JIT, so that compiled code is compared.
             client.measureSingleRecordLatency(small, partitions, warmUp);
             measureSingleRecord(client, partitions, small, partitions);
             int size = Math.min(manyPartitionCount, MAX_PARTITIONS);
@@ -310,8 +314,8 @@ public final class KafkaBench implements Callable<Integer> {
         }
     }
 
-    /// @param totalPartitions how many partitions the server has
-    /// @param size partitions of each of the topics that are used
+    /// @param totalPartitions the number of partitions on the server
+    /// @param size the number of partitions in each topic that is used
     private void measureSingleRecord(KafkaLoadClient client, int totalPartitions, List<String> all, int size) throws Exception {
         double cpu = client.server().cpuSeconds();
         long[] nanos = client.measureSingleRecordLatency(all, size, seconds);

@@ -15,7 +15,7 @@ final class KafkaBrokerLauncher {
 
     private KafkaBrokerLauncher() {}
 
-    /// @param flushes whether it syncs each write before it answers, as the node does
+    /// @param flushes whether the broker syncs each write before it acks, as a Mainstay node does
     static BenchServerSet start(String java, String classpath, Path workDirectory, int count, boolean flushes)
             throws IOException, InterruptedException {
         List<Integer> controllerPorts = new ArrayList<>();
@@ -26,7 +26,7 @@ final class KafkaBrokerLauncher {
                 count, index -> startMember(java, classpath, workDirectory, controllerPorts, index, flushes));
     }
 
-    /// @param controllerPorts the controller's port of each member
+    /// @param controllerPorts the controller port of each member
     private static ServerProcess startMember(
             String java,
             String classpath,
@@ -91,7 +91,7 @@ final class KafkaBrokerLauncher {
             throw new IOException("Failed to format Kafka's storage: " + Files.readString(log));
         }
         List<String> command = ServerProcess.jvmCommand(java, classpath);
-        // Otherwise it would tell of each partition.
+        // At the default level, Kafka logs a line for every partition.
         command.add(1, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
         command.addAll(List.of("kafka.Kafka", settings.toString()));
         return ServerProcess.start(name, command, port, log);

@@ -24,20 +24,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
-/// What Kafka's own client does with one server or cluster. A write is answered when all replicas have it (`acks=all`, its default).
+/// Generates load on one server or cluster with Kafka's own client. A write is acked when all
+/// replicas have it (`acks=all`, the default).
 record KafkaLoadClient(BenchServerSet server) {
 
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
     private static final String PROBE_TOPIC = "bench-probe";
 
-    /// One in each of a node's raft groups.
+    /// One partition for each raft group of a node.
     private static final int PROBE_PARTITIONS = 8;
 
-    /// Of records that wait in the client: when the time is over the rest is written in moments, also where each batch is synced.
+    /// The producer's buffer size. It is small enough to be flushed quickly at the end of a load,
+    /// even if every batch is synced.
     private static final long BUFFER_BYTES = 8L << 20;
 
-    /// @param cpuSeconds that the server took
+    /// @param cpuSeconds the CPU time that the server used
     record LoadResult(long records, long bytes, double seconds, double cpuSeconds) {
 
         LoadResult plus(LoadResult extra) {
@@ -62,8 +64,8 @@ record KafkaLoadClient(BenchServerSet server) {
         return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
-    /// Waits until every member is an in-sync replica of every partition of a new topic: nodes get
-    /// their replicas some seconds after they have started.
+    /// Waits until every member is an in-sync replica of every partition of a new topic. Nodes get
+    /// their replicas a few seconds after startup.
     void awaitReplicas() throws Exception {
         int count = server.members().size();
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
@@ -93,8 +95,8 @@ record KafkaLoadClient(BenchServerSet server) {
         }
     }
 
-    /// Makes a topic, and has one record in each of its partitions: a Kafka broker refuses the first records of a new partition for a moment, and a producer that numbers
-    /// its records never gets over it.
+    /// Creates a topic and writes one record to each partition. A Kafka broker briefly rejects
+    /// writes to a new partition, and an idempotent producer never recovers from that.
     void createTopic(String topic, int partitions) throws Exception {
         try (Admin admin = Admin.create(settings())) {
             admin.createTopics(
@@ -114,9 +116,10 @@ record KafkaLoadClient(BenchServerSet server) {
         failures.throwIfAny(server, partitions);
     }
 
-    /// Writes as fast as the server takes it, until time is over or there are enough bytes.
+    /// Writes as fast as the server accepts, until `seconds` have passed or `maxBytes` are written.
     ///
-    /// @param batchBytes `batch.size`; above Kafka's usual 16 KiB records wait up to 20 ms for others
+    /// @param batchBytes the `batch.size`; above Kafka's default of 16 KiB, records linger for up
+    ///     to 20 ms
     LoadResult write(String topic, int partitions, int size, int seconds, long maxBytes, int batchBytes)
             throws IOException {
         SendFailures failures = new SendFailures();
@@ -144,7 +147,7 @@ record KafkaLoadClient(BenchServerSet server) {
         return resultSince(records, records * size, startNanos, cpu);
     }
 
-    /// As [#write], while a consumer reads all of it.
+    /// Like [#write], while a consumer reads all records.
     LoadResult writeAndRead(String topic, int partitions, int size, int seconds, int batchBytes)
             throws IOException {
         double cpu = server.cpuSeconds();
@@ -156,7 +159,7 @@ record KafkaLoadClient(BenchServerSet server) {
                         task -> Thread.ofPlatform().daemon().start(task));
         try {
             LoadResult written = write(topic, partitions, size, seconds, Long.MAX_VALUE, batchBytes);
-            // Each partition had one record before.
+            // Each partition already had one record.
             expectedRecords.set(written.records() + partitions);
             return resultSince(read.join() - partitions, written.bytes(), startNanos, cpu);
         } finally {
@@ -211,10 +214,11 @@ record KafkaLoadClient(BenchServerSet server) {
         return resultSince(records, bytes.get(), startNanos, cpu);
     }
 
-    /// Writes one record after the other, each when a consumer of all partitions has the one before.
+    /// Writes records one at a time. Each is sent when a consumer of all partitions has received
+    /// the previous one.
     ///
-    /// @param partitions of each topic
-    /// @return how long each took, in nanoseconds, the shortest first
+    /// @param partitions the number of partitions per topic
+    /// @return the latencies in nanoseconds, in ascending order
     long[] measureSingleRecordLatency(List<String> topics, int partitions, int seconds) throws Exception {
         List<TopicPartition> all =
                 topics.stream()
@@ -236,7 +240,7 @@ record KafkaLoadClient(BenchServerSet server) {
             all.forEach(consumer::position);
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
             for (long startNanos = System.nanoTime(); startNanos < end; startNanos = System.nanoTime()) {
-                // Far apart, so that many partitions are asked for.
+                // Use a large stride, so that many different partitions are hit.
                 TopicPartition at = all.get((int) (count * 7_919L % all.size()));
                 producer.send(
                         new ProducerRecord<>(at.topic(), at.partition(), null, new byte[100]));
@@ -251,7 +255,7 @@ record KafkaLoadClient(BenchServerSet server) {
         return sorted;
     }
 
-    /// Of records that were sent.
+    /// Counts failed sends and keeps the first exception.
     private static final class SendFailures {
 
         private final AtomicLong count = new AtomicLong();

@@ -14,15 +14,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CompletableFuture;
 
-/// The least that a read of old records can take: a file that is in memory goes to a socket of loopback, and nobody looks at it.
+/// Measures the lower bound for reading old records: a file in the page cache is sent to a loopback
+/// socket, and the receiver discards the data.
 final class PageCacheBaseline {
 
     private static final int CHUNK_BYTES = 1 << 20;
 
     private PageCacheBaseline() {}
 
-    /// @param directory for the file, which goes afterwards
-    /// @return seconds that it took
+    /// @param directory the directory for the temporary file
+    /// @return the duration in seconds
     static double send(Path directory, long bytes) throws IOException {
         Path path = directory.resolve("page-cache");
         try (FileChannel file =

@@ -24,20 +24,21 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
-/// Reads a topic and opens no batch: how fast a server hands out old records where the consumer is not the limit.
+/// Fetches a topic without decoding its batches. Shows how fast a server serves old records when
+/// the consumer is not the bottleneck.
 final class RawFetchReader {
 
-    /// The last one that names topics.
+    /// The last Fetch version that identifies topics by name.
     private static final short FETCH_VERSION = 12;
 
-    /// As Kafka's consumer asks for.
+    /// The same limit that Kafka's consumer requests.
     private static final int PARTITION_BYTES = 1 << 20;
 
     private static final int MAX_BYTES = 16 << 20;
 
     private final ByteBuffer in = ByteBuffer.allocateDirect(MAX_BYTES + 2 * PARTITION_BYTES);
 
-    /// From the first record to the last, one request after the other.
+    /// Reads from the first record to the last, one request at a time.
     LoadResult read(ServerProcess server, String name, int partitions) throws IOException {
         FetchTopic topic = new FetchTopic().setTopic(name);
         for (int i = 0; i < partitions; i++) {
@@ -71,7 +72,8 @@ final class RawFetchReader {
                 records, bytes, (System.nanoTime() - startNanos) / 1e9, server.cpuSeconds() - cpu);
     }
 
-    /// Moves `partitionRequest` behind the whole batches; returns their bytes.
+    /// Advances the fetch offset of `partitionRequest` past the complete batches and returns their
+    /// size in bytes.
     private static long advance(PartitionData partitionData, FetchPartition partitionRequest) throws IOException {
         if (partitionData.errorCode() != 0) {
             throw new IOException("Fetch failed with Kafka error code " + partitionData.errorCode());

@@ -1,4 +1,4 @@
-/// Topics: a node beside a Kafka broker. Start with [KafkaBench].
+/// Topic benchmarks that compare a Mainstay node with a Kafka broker. Start with [KafkaBench].
 @NullMarked
 package io.mainstay.bench.log;
 

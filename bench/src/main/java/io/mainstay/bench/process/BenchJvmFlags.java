@@ -6,21 +6,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What `mainstay start` tells its JVM for speed: nodes that are measured start with it, too.
+/// The JVM performance flags that `mainstay start` uses. Nodes under test are started with the same
+/// flags.
 public final class BenchJvmFlags {
 
-    /// As in the launcher, which says why.
+    /// The same flags as in the launcher script, which explains them.
     static final List<String> COMPILER =
             List.of("-XX:FreqInlineSize=120", "-XX:InlineSmallCode=800", "-XX:MaxInlineLevel=7");
 
-    /// Of classes and profiles, as `./mainstay` makes it.
+    /// The path of the AOT cache of classes and profiles that `./mainstay` builds.
     private static final String AOT_CACHE = System.getProperty("mainstay.bench.start-cache", "");
 
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
     private BenchJvmFlags() {}
 
-    /// For the JVM of a node, beside [#forAllServers].
+    /// Returns the flags for a Mainstay node, in addition to [#forAllServers].
     public static List<String> forNode() {
         List<String> flags = new ArrayList<>(COMPILER);
         if (!AOT_CACHE.isEmpty()) {
@@ -29,7 +30,8 @@ public final class BenchJvmFlags {
         return flags;
     }
 
-    /// For every server in a JVM: huge pages, where the system gives them to who asks. They would help a peer as much.
+    /// Returns the flags for every JVM-based server: transparent huge pages, unless the system
+    /// disables them. They benefit a peer product as much as Mainstay.
     public static List<String> forAllServers() {
         try {
             return Files.readString(HUGE_PAGES).contains("[never]")

@@ -6,19 +6,19 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// How much of the time in which a virtual machine had work its host gave the processors to others:
-/// the more, the less a measurement says.
+/// CPU steal time: the share of a virtual machine's requested CPU time that the hypervisor gave to
+/// other guests. The higher it is, the less reliable a measurement is.
 ///
-/// @param stolen ticks of Linux since the machine started
-/// @param requested ticks in which there was work, the stolen ones too
+/// @param stolen steal ticks since boot
+/// @param requested non-idle ticks since boot, including the stolen ones
 public record CpuSteal(long stolen, long requested) {
 
-    // Columns of /proc/stat behind its first word.
+    // Column indexes in /proc/stat, not counting the label.
     private static final int IDLE = 3;
     private static final int IOWAIT = 4;
     private static final int STEAL = 7;
 
-    /// Empty where the system does not tell.
+    /// Returns the current counters, or empty if the system does not report them.
     public static Optional<CpuSteal> now() {
         try {
             return Optional.of(parse(Files.readAllLines(Path.of("/proc/stat")).getFirst()));
@@ -27,7 +27,7 @@ public record CpuSteal(long stolen, long requested) {
         }
     }
 
-    /// @param line the first of `/proc/stat`
+    /// @param line the first line of `/proc/stat`
     static CpuSteal parse(String line) {
         long[] ticks =
                 Arrays.stream(line.split(" +"))
@@ -39,7 +39,7 @@ public record CpuSteal(long stolen, long requested) {
                 ticks[STEAL], Arrays.stream(ticks).sum() - ticks[IDLE] - ticks[IOWAIT]);
     }
 
-    /// Between an earlier moment and this one, 0 to 100.
+    /// Returns the steal percentage since `before`, from 0 to 100.
     public long percentSince(CpuSteal before) {
         return Math.round(100.0 * (stolen - before.stolen) / Math.max(1, requested - before.requested));
     }

@@ -5,20 +5,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Sums up rounds in which servers had their turns. A shared machine changes its speed within a minute, so each server is compared with the first one round by round.
+/// Summarizes the rounds in which servers were measured alternately. A shared machine's speed
+/// changes within a minute, so each server is compared with the first one round by round.
 public final class RoundMedians {
 
-    /// By what was measured, then by server, each in the order in which they came.
+    /// The values by measurement, then by server, both in insertion order.
     private final Map<String, Map<String, List<Double>>> samples = new LinkedHashMap<>();
 
-    /// The figure of a server's next round.
+    /// Adds the value of a server's next round.
     public void add(String measurement, String server, double value) {
         samples.computeIfAbsent(measurement, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(server, _ -> new ArrayList<>())
                 .add(value);
     }
 
-    /// Writes a line for each measurement and server to standard output.
+    /// Prints one line per measurement and server to standard output.
     public void print(String unit) {
         System.out.printf("%nmedians of the rounds, %s%n", unit);
         lines().forEach(System.out::println);

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// A server that is compared, with a data directory of its own.
+/// The process of a server under test, with its own data directory.
 ///
-/// @param port where it speaks the protocol in question, on loopback
-/// @param command that started it
-/// @param log what it prints is appended there
+/// @param port the loopback port of the protocol under test
+/// @param command the command line that started it
+/// @param log the file that its output is appended to
 public record ServerProcess(String name, Process process, int port, List<String> command, Path log)
         implements AutoCloseable {
 
@@ -27,17 +27,17 @@ public record ServerProcess(String name, Process process, int port, List<String>
     private static final List<String> OTHER_LISTENERS =
             List.of("eureka", "grpc", "amqp", "rabbitmq", "rabbitmq-metrics", "http");
 
-    /// Processor time that it took since its start.
+    /// Returns the CPU time that the process has used since it started.
     public double cpuSeconds() throws IOException {
         return ProcessUsage.cpuSeconds(process.pid());
     }
 
-    /// Starts a node that serves one protocol.
+    /// Starts a Mainstay node that serves one protocol.
     ///
-    /// @param listener name of its settings, such as `kafka`
-    /// @param workDirectory folder for its data and its log
-    /// @param settings more of them, `key=value`
-    /// @throws IOException if it does not listen within two minutes; with its log
+    /// @param listener the key prefix of the protocol's settings, such as `kafka`
+    /// @param workDirectory the directory for its data and its log
+    /// @param settings extra settings as `key=value`
+    /// @throws IOException if it is not listening within two minutes; the message includes its log
     public static ServerProcess startNode(
             String java, String classpath, Path workDirectory, String listener, String... settings)
             throws IOException, InterruptedException {
@@ -63,7 +63,7 @@ public record ServerProcess(String name, Process process, int port, List<String>
         return start("Mainstay", command, port, workDirectory.resolve("node.log"));
     }
 
-    /// The beginning of a command that every server of a comparison has.
+    /// Returns the start of the JVM command line that all compared servers share.
     public static List<String> jvmCommand(String java, String classpath) {
         List<String> command =
                 new ArrayList<>(
@@ -88,8 +88,8 @@ public record ServerProcess(String name, Process process, int port, List<String>
 
     /// Starts a process and waits until it listens.
     ///
-    /// @param log what it prints is appended there
-    /// @throws IOException if it does not listen within two minutes; with its log
+    /// @param log the file that its output is appended to
+    /// @throws IOException if it is not listening within two minutes; the message includes its log
     public static ServerProcess start(String name, List<String> command, int port, Path log)
             throws IOException, InterruptedException {
         Process process =
@@ -109,7 +109,7 @@ public record ServerProcess(String name, Process process, int port, List<String>
         throw new IOException(name + " failed to start: " + Files.readString(log));
     }
 
-    /// The same server with the same data, after a kill.
+    /// Kills the server and restarts it with the same data.
     public ServerProcess killAndRestart() throws IOException, InterruptedException {
         process.destroyForcibly().waitFor();
         return start(name, command, port, log);

@@ -1,4 +1,5 @@
-/// Servers in processes of their own, all with the same Java and heap.
+/// Runs the servers under test in their own processes, all with the same JVM and heap size. Start
+/// with [ServerProcess].
 @NullMarked
 package io.mainstay.bench.process;
 

@@ -1,6 +1,7 @@
 package io.mainstay.bench.registry;
 
-/// A registration of usual size: three metadata keys, about 700 bytes, a beat each third of its lease.
+/// Builds a typical Eureka registration: three metadata keys, about 700 bytes, and a heartbeat
+/// interval of a third of the lease.
 final class BenchInstance {
 
     private BenchInstance() {}

@@ -17,14 +17,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// One service, many subscribers: from a change to the first and to the last of them that knows.
+/// Measures the time from a change of one service until the first and the last of many subscribers
+/// see it.
 final class ChangePropagationScenario implements RegistryScenario {
 
     private static final int LEASE_MS = 1_000;
     private static final long GOAL_MICROS = 100_000;
     private static final int GOAL_SUBSCRIBERS = 1_000;
 
-    /// Beyond these the load, not the server, would be measured: two or more threads for each.
+    /// Above these subscriber counts the load generator would be the bottleneck, because each
+    /// subscriber needs two or more threads.
     private static final int MAX_CACHES = 100;
 
     private static final int MAX_WATCHERS = 1_000;
@@ -37,8 +39,8 @@ final class ChangePropagationScenario implements RegistryScenario {
     private final String benchClasspath;
     private final Path workDirectory;
 
-    /// @param changes of each kind, for each size
-    /// @param subscriberCounts numbers of subscribers
+    /// @param changes the number of changes of each kind, per subscriber count
+    /// @param subscriberCounts the subscriber counts to measure
     ChangePropagationScenario(
             String java, String benchClasspath, Path workDirectory, int changes, List<Integer> subscriberCounts) {
         this.java = java;

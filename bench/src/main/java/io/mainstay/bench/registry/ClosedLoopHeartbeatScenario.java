@@ -5,24 +5,25 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Heartbeats in a closed loop over few connections: what a beat costs a busy server.
+/// Sends heartbeats in a closed loop over a few connections, to measure the cost of a heartbeat on
+/// a busy server.
 final class ClosedLoopHeartbeatScenario implements RegistryScenario {
 
     static final String APP = "BENCH";
     private static final int CONNECTIONS = 64;
     private static final long HEARTBEATS = 300_000;
 
-    /// A slow server gets no longer, and its figure is that of fewer beats.
+    /// Time limit per load. A slow server is measured over fewer heartbeats.
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final int instances;
     private final int services;
     private final long warmUpHeartbeats;
 
-    /// All instances of one service.
+    /// Puts all instances into one service.
     ///
-    /// @param warmUpHeartbeats beats to each server before the first window: a cold JVM costs ten
-    ///     times more
+    /// @param warmUpHeartbeats heartbeats sent to each server before the first measurement, because
+    ///     a cold JVM needs ten times the CPU
     ClosedLoopHeartbeatScenario(int instances, long warmUpHeartbeats) {
         this(instances, 1, warmUpHeartbeats);
     }
@@ -33,7 +34,7 @@ final class ClosedLoopHeartbeatScenario implements RegistryScenario {
         this.warmUpHeartbeats = warmUpHeartbeats;
     }
 
-    /// As many services as connections, with as many instances each.
+    /// Uses one service per connection, each with the same number of instances.
     static ClosedLoopHeartbeatScenario ofManyServices(int instances, long warmUpHeartbeats) {
         return new ClosedLoopHeartbeatScenario(instances, CONNECTIONS, warmUpHeartbeats);
     }
@@ -65,7 +66,8 @@ final class ClosedLoopHeartbeatScenario implements RegistryScenario {
         measure(targets, rounds);
     }
 
-    /// Over connections of its own: servers close those that wait for the other servers' turns. Returns the beats that were answered.
+    /// Uses new connections each time, because a server closes connections that are idle while the
+    /// other servers are measured. Returns the number of responses.
     private long sendHeartbeats(RegistryTarget target, long heartbeats) throws Exception {
         try (EurekaHeartbeatLoad load =
                 new EurekaHeartbeatLoad(target.port(), CONNECTIONS, this::service, instances / services)) {

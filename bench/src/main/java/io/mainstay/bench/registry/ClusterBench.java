@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
-/// One node, three of a cluster and three Spring Eureka servers that replicate to each other, in turn in one run. Figures are CPU-seconds of all servers of a side.
+/// Compares one Mainstay node, a three-node cluster and three replicating Spring Eureka servers,
+/// alternately within one run. CPU seconds are summed over all servers of a deployment.
 @Command(
         name = "cluster",
         description =
@@ -27,7 +28,8 @@ public final class ClusterBench implements Callable<Integer> {
     private static final int CONNECTIONS = 64;
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /// What servers tell each other after the last answer belongs to the load.
+    /// Wait after the last response, because the replication traffic that follows is part of the
+    /// load.
     private static final long REPLICATION_WAIT_SECONDS = 3;
 
     private static final long SETTLE_SECONDS = 90;
@@ -117,7 +119,7 @@ public final class ClusterBench implements Callable<Integer> {
         return only.isEmpty() || only.contains(scenario);
     }
 
-    /// Each tells the two others of every beat, as its clients' list of URLs asks for.
+    /// Each server replicates every heartbeat to the other two, as its client URL list specifies.
     private RegistryDeployment startEurekaPeers(Path workDirectory) throws IOException, InterruptedException {
         List<Integer> ports = new ArrayList<>();
         StringBuilder hostEntries = new StringBuilder("127.0.0.1 localhost\n");
@@ -126,7 +128,7 @@ public final class ClusterBench implements Callable<Integer> {
             try (ServerSocket socket = new ServerSocket(0)) {
                 ports.add(socket.getLocalPort());
             }
-            // A server takes another one for itself if their hosts have one name.
+            // A Eureka server mistakes a peer for itself if both have the same host name.
             hostEntries.append("127.0.0.1 peer-").append(i).append(".test\n");
             urls.add("http://peer-%d.test:%d/eureka/".formatted(i, ports.getLast()));
         }

@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/// From the acknowledgement of a registration to the first answer of `/apps/delta` that has it, for a client that asks all the time.
+/// Measures the time from the ack of a registration to the first `/apps/delta` response that
+/// contains it, for a client that polls continuously.
 final class DeltaVisibilityScenario implements RegistryScenario {
 
     private static final int CHANGES = 100;

@@ -11,7 +11,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 
-/// Eureka's REST calls, as far as a bench needs them.
+/// Client for the Eureka REST calls that the benchmarks need.
 final class EurekaBenchClient implements AutoCloseable {
 
     private static final int MAX_IN_FLIGHT = 64;
@@ -24,13 +24,14 @@ final class EurekaBenchClient implements AutoCloseable {
         this.baseUrl = "http://127.0.0.1:" + port + "/eureka/apps";
     }
 
-    /// Registers `i<from>` to `i<to - 1>` of `app`, 64 at a time, and returns when the last was acknowledged.
+    /// Registers the instances `i<from>` to `i<to - 1>` of `app`, 64 at a time. Returns when all
+    /// are acknowledged.
     void registerAll(String app, int from, int to, int leaseSeconds)
             throws IOException, InterruptedException {
         registerAll(number -> app, from, to, leaseSeconds);
     }
 
-    /// @param appOf service of `i<number>`
+    /// @param appOf maps the number of instance `i<number>` to its service
     void registerAll(IntFunction<String> appOf, int from, int to, int leaseSeconds)
             throws IOException, InterruptedException {
         Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
@@ -90,14 +91,14 @@ final class EurekaBenchClient implements AutoCloseable {
         return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     }
 
-    /// `/apps<path>` as JSON text; empty if the server says that there is no such thing.
+    /// Returns `/apps<path>` as JSON, or an empty string if the status is not 200.
     String get(String path) throws IOException, InterruptedException {
         HttpResponse<String> response =
                 http.send(request(path), HttpResponse.BodyHandlers.ofString());
         return response.statusCode() == 200 ? response.body() : "";
     }
 
-    /// `/apps<path>` as compressed JSON bytes, as a polling client reads it.
+    /// Returns `/apps<path>` as gzip-compressed JSON, as a polling client reads it.
     byte[] fetchCompressed(String path) throws IOException, InterruptedException {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(baseUrl + path))

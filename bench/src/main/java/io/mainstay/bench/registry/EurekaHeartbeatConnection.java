@@ -10,7 +10,8 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 
-/// One kept-alive HTTP connection with at most one heartbeat under way, as Eureka's client sends it.
+/// One keep-alive HTTP connection with at most one heartbeat in flight, in the format of Eureka's
+/// client.
 final class EurekaHeartbeatConnection implements AutoCloseable {
 
     private static final byte[] HEADER_END = {'\r', '\n', '\r', '\n'};
@@ -25,7 +26,7 @@ final class EurekaHeartbeatConnection implements AutoCloseable {
     private long responses;
     private long failed;
 
-    /// Connects and registers with `selector`, which gives this connection back as the key's attachment.
+    /// Connects and registers with `selector`, with this connection as the key's attachment.
     EurekaHeartbeatConnection(int port, String app, Selector selector) throws IOException {
         this.app = app;
         this.channel =
@@ -35,7 +36,7 @@ final class EurekaHeartbeatConnection implements AutoCloseable {
         channel.register(selector, SelectionKey.OP_READ, this);
     }
 
-    /// A beat was sent and is not answered yet.
+    /// Returns whether a heartbeat is waiting for its response.
     boolean isWaiting() {
         return waiting;
     }
@@ -44,12 +45,12 @@ final class EurekaHeartbeatConnection implements AutoCloseable {
         return responses;
     }
 
-    /// Answers other than 200.
+    /// Returns the number of responses with a status other than 200.
     long failed() {
         return failed;
     }
 
-    /// Sends the beat of instance `i<number>`.
+    /// Sends a heartbeat for the instance `i<number>`.
     void send(int number) throws IOException {
         String request =
                 "PUT /eureka/apps/"
@@ -68,7 +69,7 @@ final class EurekaHeartbeatConnection implements AutoCloseable {
         waiting = true;
     }
 
-    /// Reads what came; when it is the whole answer, [#waiting] is false after.
+    /// Reads the available bytes. Once the response is complete, [#isWaiting] returns false.
     void receive() throws IOException {
         if (channel.read(in) < 0) {
             throw new IOException("Server closed the connection");

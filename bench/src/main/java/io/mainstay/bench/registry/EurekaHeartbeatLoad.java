@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
-/// Heartbeats of `instances` ids over `connections` sockets, on the calling thread: in a closed loop, or paced.
+/// Sends heartbeats for `instances` ids over `connections` sockets, either in a closed loop or at a
+/// fixed rate. Runs on the calling thread.
 final class EurekaHeartbeatLoad implements AutoCloseable {
 
     private static final long RESPONSE_TIMEOUT_MS = 10_000;
@@ -17,12 +18,14 @@ final class EurekaHeartbeatLoad implements AutoCloseable {
     private final int instances;
     private int next;
 
-    /// @param instances ids `i0` to `i(n-1)` of `app`, spread over the connections
+    /// @param instances the number of instances of `app`; their ids `i0` to `i(n-1)` are spread
+    ///     over the connections
     EurekaHeartbeatLoad(int port, int connections, String app, int instances) throws IOException {
         this(port, connections, connection -> app, instances);
     }
 
-    /// @param appOf service of the instances that beat over a connection
+    /// @param appOf maps a connection index to the service of the instances that use that
+    ///     connection
     EurekaHeartbeatLoad(int port, int connections, IntFunction<String> appOf, int instances)
             throws IOException {
         this.instances = instances;
@@ -31,14 +34,14 @@ final class EurekaHeartbeatLoad implements AutoCloseable {
         }
     }
 
-    /// @param responses beats that were answered
-    /// @param failed of them, those not answered with 200
-    /// @param skipped beats that were not sent because the connection still waited for its last
-    ///     answer
+    /// @param responses heartbeats that got a response
+    /// @param failed responses with a status other than 200
+    /// @param skipped heartbeats that were not sent because the connection was still waiting for
+    ///     its previous response
     record Result(long responses, long failed, long skipped) {}
 
-    /// Each connection sends its next beat when the last one was answered, until `heartbeats` were
-    /// sent or `nanos` have passed.
+    /// Each connection sends its next heartbeat as soon as it has the previous response, until
+    /// `heartbeats` were sent or `nanos` have passed.
     Result runClosedLoop(long heartbeats, long nanos) throws IOException {
         Result before = totals(0);
         long start = System.nanoTime();
@@ -71,7 +74,7 @@ final class EurekaHeartbeatLoad implements AutoCloseable {
         return totalsSince(before, 0);
     }
 
-    /// Each instance beats once a second, evenly spread, for `seconds`.
+    /// Sends one heartbeat per instance per second, evenly spread, for `seconds`.
     Result runPaced(int seconds) throws IOException {
         Result before = totals(0);
         long skipped = 0;

@@ -10,9 +10,12 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 
-/// The physical limit: one selector thread that reads whatever came and answers as many bytes as a beat's answer has, without
-/// parsing. Its one argument is how many bytes it answers: those of an empty HTTP answer, or as many zeros, or none. Prints its port on
-/// standard output and lives until its standard input ends.
+/// The lower bound for any registry server: one selector thread that reads requests without parsing
+/// them and sends a response of the size of a heartbeat response.
+///
+/// Its only argument is the response size. The size of an empty HTTP response selects that
+/// response, 0 selects no response, and any other size sends that many zeros. Prints its port to
+/// standard output and runs until standard input is closed.
 public final class FloorServer {
 
     private static final byte[] HTTP_RESPONSE =

@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Pollers that read the whole registry, compressed, while instances come ten times a second.
+/// Measures pollers that fetch the whole registry, compressed, while ten instances register per
+/// second.
 final class FullFetchScenario implements RegistryScenario {
 
     private static final int POLLERS = 200;

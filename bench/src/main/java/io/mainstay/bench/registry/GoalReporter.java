@@ -1,6 +1,6 @@
 package io.mainstay.bench.registry;
 
-/// What a figure was meant to be.
+/// Prints whether a measurement met its performance goal.
 final class GoalReporter {
 
     private GoalReporter() {}

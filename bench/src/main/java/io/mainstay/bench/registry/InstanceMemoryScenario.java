@@ -2,7 +2,8 @@ package io.mainstay.bench.registry;
 
 import java.util.List;
 
-/// Bytes that one more instance needs: the slope from 10,000 to 20,000, on the heap after a full collection and in the whole process.
+/// Measures the memory per additional instance, as the growth from 10,000 to 20,000 instances: on
+/// the heap after a full GC, and in the whole process.
 final class InstanceMemoryScenario implements RegistryScenario {
 
     private static final int FIRST_COUNT = 10_000;
@@ -27,7 +28,8 @@ final class InstanceMemoryScenario implements RegistryScenario {
         for (RegistryTarget target : RegistryScenario.registries(targets)) {
             try (EurekaBenchClient client = new EurekaBenchClient(target.port())) {
                 client.registerAll(ClosedLoopHeartbeatScenario.APP, 0, FIRST_COUNT, 3600);
-                // Both moments after one full read each way: what it caches belongs to it.
+                // Do one full fetch before both measurements, because cached responses count as
+                // instance memory.
                 client.fetchCompressed("/");
                 long heapBefore = ProcessUsage.heapBytesAfterGc(java, target.pid());
                 long residentBefore = ProcessUsage.residentKiB(target.pid());

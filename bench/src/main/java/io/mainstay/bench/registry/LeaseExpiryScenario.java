@@ -5,7 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// Instances with a lease of 3 s that beat each second; some fall silent. When does the server forget them, and does it forget any other?
+/// Registers instances with a 3 s lease and a heartbeat every second, then stops the heartbeats of
+/// some. Measures when the server evicts those, and whether it evicts any others.
 final class LeaseExpiryScenario implements RegistryScenario {
 
     private static final String APP = "LEASE";
@@ -81,7 +82,8 @@ final class LeaseExpiryScenario implements RegistryScenario {
         }
     }
 
-    /// Beats of all instances from `first` on; returns how many the server did not know.
+    /// Sends a heartbeat for every instance from `first` on. Returns how many were unknown to the
+    /// server.
     private static int renewAll(EurekaBenchClient client, int first) throws Exception {
         int unknown = 0;
         for (int i = first; i < INSTANCES; i++) {

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Mainstay nodes that let each other in, with data directories that outlive them.
+/// A cluster of Mainstay nodes that join by invitation. Their data directories survive restarts.
 public final class MainstayBenchCluster implements AutoCloseable {
 
     private static final Pattern TOKEN = Pattern.compile("\"token\"\\s*:\\s*\"([^\"]+)\"");
@@ -27,7 +27,7 @@ public final class MainstayBenchCluster implements AutoCloseable {
     private final List<Integer> peerPorts = new ArrayList<>();
     private final List<RegistryTarget> nodes = new ArrayList<>();
 
-    /// Returns when any of them may be lost.
+    /// Starts the nodes and returns when the cluster tolerates the loss of any one of them.
     public MainstayBenchCluster(int size, String java, String classpath, Path workDirectory)
             throws IOException, InterruptedException {
         this.java = java;
@@ -73,7 +73,7 @@ public final class MainstayBenchCluster implements AutoCloseable {
         return new String[] {"cluster.join=" + address, "cluster.token=" + token.group(1)};
     }
 
-    /// At the first node.
+    /// Calls the admin API of the first node.
     private String callAdminApi(String method, String path, String body)
             throws IOException, InterruptedException {
         Matcher admin = ADMIN.matcher(Files.readString(dataDirectory(0).resolve("ready.json")));
@@ -105,7 +105,7 @@ public final class MainstayBenchCluster implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
-    /// The port at which a node has that head.
+    /// Returns the port of the given listener on a node.
     public int port(int node, String listener) throws IOException {
         return RegistryTarget.port(Files.readString(dataDirectory(node).resolve("ready.json")), listener);
     }

@@ -3,7 +3,8 @@ package io.mainstay.bench.registry;
 import java.io.IOException;
 import java.util.List;
 
-/// Each instance beats once a second over its own kept-alive connection: here wake-ups decide, not bytes.
+/// Sends one heartbeat per instance per second, each over its own keep-alive connection. Thread
+/// wake-ups dominate the cost here, not bytes.
 final class PacedHeartbeatScenario implements RegistryScenario {
 
     private static final int SECONDS = 15;
@@ -11,7 +12,7 @@ final class PacedHeartbeatScenario implements RegistryScenario {
     private final int instances;
     private final int connections;
 
-    /// @param connections fewer than instances where the process may not open as many files
+    /// @param connections fewer than `instances` if the open file limit requires it
     PacedHeartbeatScenario(int instances, int connections) {
         this.instances = instances;
         this.connections = connections;
@@ -52,7 +53,7 @@ final class PacedHeartbeatScenario implements RegistryScenario {
                     cpu[i][round] = (target.cpuSeconds() - before) * 1e6 / result.responses();
                     skipped[i] += result.skipped();
                 } catch (IOException e) {
-                    // It closed connections or left a beat without an answer for 10 s.
+                    // The server closed connections or did not respond to a heartbeat for 10 s.
                     overloaded[i] = true;
                 }
             }

@@ -10,27 +10,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What a process has used, as the kernel and the JVM's own tool say.
+/// Reads the resource usage of a process from /proc and with `jcmd`.
 public final class ProcessUsage {
 
-    /// Linux counts processor time for user space in hundredths of a second on every platform.
+    /// Linux reports CPU time to user space in hundredths of a second on every platform.
     private static final double TICKS_PER_SECOND = 100;
 
-    /// Of the serial collector: `def new generation total …K, used …K` and `tenured generation total …K, used …K`, in older releases
-    /// with a blank, in newer ones without.
+    /// Matches the serial collector's lines `def new generation total …K, used …K` and `tenured
+    /// generation total …K, used …K`. Older releases write the generation names with spaces, newer
+    /// ones without.
     private static final Pattern USED =
             Pattern.compile("(?:new generation|tenured generation|DefNew|Tenured).*?used (\\d+)K");
 
     private ProcessUsage() {}
 
-    /// User and system seconds of `pid` since its start.
+    /// Returns the user and system CPU time of `pid` since it started.
     public static double cpuSeconds(long pid) throws IOException {
         String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
         List<String> fields = List.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1));
         return (Long.parseLong(fields.get(11)) + Long.parseLong(fields.get(12))) / TICKS_PER_SECOND;
     }
 
-    /// Resident memory of `pid`.
+    /// Returns the resident memory of `pid`.
     public static long residentKiB(long pid) throws IOException {
         for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
             if (line.startsWith("VmRSS:")) {
@@ -40,7 +41,7 @@ public final class ProcessUsage {
         throw new IOException("No VmRSS entry for process " + pid);
     }
 
-    /// How often threads of `pid` that live now have stopped to wait.
+    /// Returns the voluntary context switches of the live threads of `pid`.
     public static long voluntarySwitches(long pid) throws IOException {
         long switches = 0;
         try (Stream<Path> tasks = Files.list(Path.of("/proc/" + pid + "/task"))) {
@@ -51,7 +52,7 @@ public final class ProcessUsage {
         return switches;
     }
 
-    /// 0 if the process or the thread has ended.
+    /// Returns 0 if the process or thread has exited.
     private static long readCounter(Path file, String name) throws IOException {
         try {
             for (String line : Files.readAllLines(file)) {
@@ -65,7 +66,7 @@ public final class ProcessUsage {
         return 0;
     }
 
-    /// Live bytes on the heap of a JVM that runs the serial collector.
+    /// Runs a full GC and returns the live heap bytes. The JVM must use the serial collector.
     public static long heapBytesAfterGc(String java, long pid)
             throws IOException, InterruptedException {
         jcmd(java, pid, "GC.run");

@@ -6,7 +6,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// How long registrations wait when a node is killed: one of each of many services, so that all raft groups of the registry are asked, those too that the node led.
+/// Measures how long registrations are delayed when a node is killed. Registers one instance in
+/// each of many services, so that all raft groups of the registry are used, including those that
+/// the node led.
 final class RegistrationFailoverScenario {
 
     private static final int SERVICES = 48;
@@ -32,7 +34,7 @@ final class RegistrationFailoverScenario {
                     round + 1, latencies.getFirst(), latencies.get(latencies.size() / 2), latencies.getLast());
             cluster.restart(victim);
             cluster.awaitFaultTolerant();
-            // Leadership goes back to where it is spread evenly.
+            // Wait for leadership to be rebalanced.
             TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
         }
     }

@@ -2,7 +2,7 @@ package io.mainstay.bench.registry;
 
 import java.util.List;
 
-/// Every instance registers again at once, as after an outage.
+/// Registers all instances at once, as happens after an outage.
 final class RegistrationStormScenario implements RegistryScenario {
 
     private static final int INSTANCES = 5_000;
@@ -18,7 +18,7 @@ final class RegistrationStormScenario implements RegistryScenario {
         List<RegistryTarget> registries = RegistryScenario.registries(targets);
         double[][] cpu = new double[registries.size()][rounds];
         double[][] seconds = new double[registries.size()][rounds];
-        // The first turn is the warm-up.
+        // The first round is the warm-up.
         for (int round = -1; round < rounds; round++) {
             for (int i = 0; i < registries.size(); i++) {
                 RegistryTarget target = registries.get(i);

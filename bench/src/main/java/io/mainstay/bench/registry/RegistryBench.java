@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/// Our node beside real Spring Eureka servers (one with its defaults, one tuned to its best) and beside the floor, in turn in one
-/// run. Figures are server CPU-seconds and ratios: wall time on a shared machine says little.
+/// Compares a Mainstay node with two real Spring Eureka servers (default and fully tuned) and with
+/// the [FloorServer], alternately within one run. The results are server CPU seconds and ratios,
+/// because wall time on a shared machine is unreliable.
 @Command(
         name = "registry",
         description = "Compare a node with Spring Eureka (default and tuned) and with a minimal server (the floor).",
@@ -101,7 +102,8 @@ public final class RegistryBench implements Callable<Integer> {
         return RegistryTarget.startEureka(name, java, peerClasspath, peerMain, settings, log);
     }
 
-    /// In order of instances registered: what one leaves behind does not disturb the next.
+    /// Ordered by the number of registered instances, so that the leftovers of one scenario do not
+    /// distort the next.
     private List<RegistryScenario> scenarios(Path workDirectory) {
         return List.of(
                 new LeaseExpiryScenario(),

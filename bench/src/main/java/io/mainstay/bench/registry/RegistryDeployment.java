@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/// Servers that know of each other, under one measurement.
+/// One server or a cluster of servers, measured as a unit.
 record RegistryDeployment(String name, List<RegistryTarget> servers) implements AutoCloseable {
 
     double cpuSeconds() {

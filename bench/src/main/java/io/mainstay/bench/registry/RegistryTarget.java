@@ -14,10 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A server process under measurement.
+/// A server process under test in the registry benchmarks.
 ///
-/// @param isRegistry it keeps instances; false for the floor, which only answers
-/// @param streamPort of the streaming protocol; 0 if it has none
+/// @param isRegistry whether it stores instances; false for the floor, which only responds
+/// @param streamPort the port of the streaming protocol; 0 if it has none
 record RegistryTarget(String name, boolean isRegistry, Process process, int port, int streamPort)
         implements AutoCloseable {
 
@@ -25,7 +25,7 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
 
     static final String TUNED_NAME = "Spring Eureka, tuned";
 
-    /// What a person sets who wants a Spring Eureka server to notice things fast.
+    /// The settings that an operator uses to make a Spring Eureka server detect changes quickly.
     static final List<String> TUNED_SETTINGS =
             List.of(
                     "--eureka.server.eviction-interval-timer-in-ms=1000",
@@ -35,7 +35,8 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
                     "--eureka.server.expected-client-renewal-interval-seconds=1",
                     "--eureka.server.retention-time-in-m-s-in-delta-queue=15000",
                     "--eureka.server.delta-retention-timer-interval-in-ms=1000",
-                    // Tomcat's own 8,192 are fewer than the connections of the paced beats.
+                    // Tomcat's default of 8,192 connections is too low for the paced heartbeat
+                    // scenario.
                     "--server.tomcat.max-connections=20000",
                     "--server.tomcat.max-keep-alive-requests=-1",
                     "--server.tomcat.keep-alive-timeout=10m");
@@ -48,9 +49,9 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
         return ProcessUsage.cpuSeconds(pid());
     }
 
-    /// A Mainstay node with an empty data directory, or one of its own.
+    /// Starts a Mainstay node on an empty or an existing data directory.
     ///
-    /// @param settings further ones, `key=value`
+    /// @param settings extra settings as `key=value`
     static RegistryTarget startNode(String java, String classpath, Path data, Path log, String... settings)
             throws IOException, InterruptedException {
         Path ready = data.resolve("ready.json");
@@ -92,7 +93,7 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
         return Integer.parseInt(url.replaceAll(".*:(\\d+).*", "$1"));
     }
 
-    /// One ZooKeeper server with an empty data directory.
+    /// Starts one ZooKeeper server with an empty data directory.
     static RegistryTarget startZooKeeper(String java, String classpath, Path data, Path log)
             throws IOException, InterruptedException {
         int port = freePort();
@@ -116,12 +117,13 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
         }
     }
 
-    /// The floor of the same run: it answers as a beat of Eureka's is answered.
+    /// Starts a [FloorServer] whose response matches Eureka's heartbeat response.
     static RegistryTarget startFloor(String java, String classpath, Path log) throws IOException {
         return startFloor("floor", java, classpath, FloorServer.HTTP_RESPONSE_BYTES, log);
     }
 
-    /// A floor that answers `responseBytes` whatever comes; 0: nothing.
+    /// Starts a [FloorServer] that responds to any input with `responseBytes` bytes; 0 for no
+    /// response.
     static RegistryTarget startFloor(String name, String java, String classpath, int responseBytes, Path log)
             throws IOException {
         List<String> command = new ArrayList<>(jvmCommand(java, classpath));
@@ -136,7 +138,7 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
         return new RegistryTarget(name, false, process, Integer.parseInt(port), 0);
     }
 
-    /// A Spring Eureka server with `settings` as its arguments.
+    /// Starts a Spring Eureka server with `settings` as its arguments.
     static RegistryTarget startEureka(
             String name,
             String java,
@@ -148,7 +150,7 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
         return startEureka(name, java, List.of(), classpath, main, freePort(), settings, log);
     }
 
-    /// @param flags of its JVM
+    /// @param flags extra JVM flags
     static RegistryTarget startEureka(
             String name,
             String java,
@@ -178,7 +180,8 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
         }
     }
 
-    /// Flags that all servers of a run share. All of the heap is touched at once: what grows later lies beside it.
+    /// Returns the JVM command line that all servers of a run share. The whole heap is pre-touched,
+    /// so any later growth of the process is off-heap.
     private static List<String> jvmCommand(String java, String classpath) {
         List<String> command =
                 new ArrayList<>(

@@ -5,7 +5,8 @@ import io.mainstay.bench.changes.RollingRestartDriver;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A service is replaced instance by instance: what its subscribers are sent, beside what a full list for each change would take.
+/// Replaces a service instance by instance, and compares the bytes sent to its subscribers with
+/// sending a full list for each change.
 final class RollingRestartScenario implements RegistryScenario {
 
     private static final int INSTANCES = 1_000;
@@ -14,7 +15,7 @@ final class RollingRestartScenario implements RegistryScenario {
 
     private final int seconds;
 
-    /// @param seconds that the restart of all takes
+    /// @param seconds the duration of the whole rolling restart
     RollingRestartScenario(int seconds) {
         this.seconds = seconds;
     }

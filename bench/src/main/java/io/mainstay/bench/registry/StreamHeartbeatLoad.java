@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/// Many connections that beat, on the calling thread: streams of a node, or plain ones of a floor.
+/// Sends heartbeats on many connections, on the calling thread: streams to a Mainstay node, or
+/// plain TCP connections to a [FloorServer].
 final class StreamHeartbeatLoad implements AutoCloseable {
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -27,14 +28,14 @@ final class StreamHeartbeatLoad implements AutoCloseable {
 
     StreamHeartbeatLoad() throws IOException {}
 
-    /// Opens `count` connections that speak nothing.
+    /// Opens `count` plain TCP connections, without a handshake.
     void openPlain(int port, int count) throws IOException {
         for (int i = 0; i < count; i++) {
             connections.add(loop.add(new CountingConnection(port)));
         }
     }
 
-    /// Opens `count` streams and waits for their welcomes.
+    /// Opens `count` streams and waits for their `Welcome` frames.
     void openStreams(int port, int count) throws IOException {
         for (int i = 0; i < count; i++) {
             Hello.Builder hello =
@@ -50,7 +51,8 @@ final class StreamHeartbeatLoad implements AutoCloseable {
         }
     }
 
-    /// Registers one instance for each stream, spread over `services`, and waits until all are there.
+    /// Registers one instance per stream, spread over `services`, and waits until all are
+    /// registered.
     void register(String service, int services) throws IOException {
         for (int i = 0; i < connections.size(); i++) {
             ((RegistryStreamConnection) connections.get(i)).send(BenchRegisterFrames.of(service + i % services, "i" + i, i));
@@ -85,7 +87,8 @@ final class StreamHeartbeatLoad implements AutoCloseable {
         }
     }
 
-    /// One beat a second on each connection, evenly spread, for `seconds`. Returns the beats that were sent.
+    /// Sends one heartbeat per second on each connection, evenly spread, for `seconds`. Returns the
+    /// number of heartbeats sent.
     long runPaced(int seconds) throws IOException {
         byte[] heartbeat = RegistryStreamConnection.heartbeatBytes();
         long start = System.nanoTime();
@@ -101,12 +104,12 @@ final class StreamHeartbeatLoad implements AutoCloseable {
         return heartbeats;
     }
 
-    /// Connections that the server closed.
+    /// Returns the number of connections that the server closed.
     long closedConnections() {
         return connections.stream().filter(CountingConnection::isClosedByServer).count();
     }
 
-    /// Instances whose lease ended although they beat.
+    /// Returns the number of instances whose lease expired despite heartbeats.
     int expiredLeases() {
         return expiredLeases;
     }

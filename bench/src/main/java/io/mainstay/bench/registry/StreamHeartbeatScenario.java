@@ -9,15 +9,18 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
-/// One stream for each process, one beat a second on each: what a connection takes of memory, what a beat takes of a processor.
+/// Opens one stream per simulated process and sends one heartbeat per second on each. Measures
+/// memory per connection and CPU time per heartbeat.
 ///
-/// A beat of the streaming protocol is not answered, so the floor that it is measured by only reads. The floor that answers is what a
-/// protocol with an answer could not do without. Eureka's clients beat over as many connections of their own.
+/// The streaming protocol does not respond to heartbeats, so it is compared with a floor that only
+/// reads. A second floor responds, and is the lower bound for a protocol with responses. The Eureka
+/// heartbeats use the same number of connections.
 final class StreamHeartbeatScenario implements RegistryScenario {
 
     private static final int SECONDS = 15;
 
-    /// A JVM compiles as long as this at ten thousand beats a second, and that is not what a beat costs.
+    /// JIT compilation takes this long at ten thousand heartbeats per second, and must not count as
+    /// heartbeat cost.
     private static final int WARM_UP_SECONDS = 30;
 
     private static final int SERVICES = 100;
@@ -28,7 +31,7 @@ final class StreamHeartbeatScenario implements RegistryScenario {
     private final Path workDirectory;
     private final int connections;
 
-    /// @param connections as many as the process may open files, less a few
+    /// @param connections slightly below the open file limit of the process
     StreamHeartbeatScenario(String java, String benchClasspath, Path workDirectory, int connections) {
         this.java = java;
         this.benchClasspath = benchClasspath;
@@ -53,7 +56,8 @@ final class StreamHeartbeatScenario implements RegistryScenario {
             results.add(new TargetResult(oneWayFloor));
             results.add(new TargetResult(respondingFloor));
             for (RegistryTarget target : RegistryScenario.registries(targets)) {
-                // A beat costs the default Eureka server what it costs the tuned one.
+                // A heartbeat costs the default and the tuned Eureka server the same, so only the
+                // tuned one is measured.
                 if (target.streamPort() != 0 || target.name().equals(RegistryTarget.TUNED_NAME)) {
                     results.add(new TargetResult(target));
                 }
@@ -63,7 +67,8 @@ final class StreamHeartbeatScenario implements RegistryScenario {
                     if (!targetResult.overloaded) {
                         measure(targetResult, round == 0);
                     }
-                    // The server notices the ends of connections before the next one is measured.
+                    // Let the server process the closed connections before the next one is
+                    // measured.
                     TimeUnit.SECONDS.sleep(3);
                 }
             }
@@ -76,7 +81,8 @@ final class StreamHeartbeatScenario implements RegistryScenario {
         return RegistryTarget.startFloor(name, java, benchClasspath, responseBytes, log);
     }
 
-    /// Notes CPU-seconds of a million beats; in the first round what a connection takes of memory, too.
+    /// Records the CPU seconds per million heartbeats. In the first round, also records the memory
+    /// per connection.
     private void measure(TargetResult targetResult, boolean firstRound) throws Exception {
         RegistryTarget target = targetResult.target;
         MemoryGrowth memory = new MemoryGrowth(target, firstRound);
@@ -127,7 +133,7 @@ final class StreamHeartbeatScenario implements RegistryScenario {
             targetResult.memoryRegistered = memory.perConnection(targetResult.memoryRegistered);
             targetResult.cpu.add(cpu);
         } catch (IOException e) {
-            // It closed connections or left a beat without an answer for 10 s.
+            // The server closed connections or did not respond to a heartbeat for 10 s.
             targetResult.overloaded = true;
         }
     }
@@ -174,7 +180,7 @@ final class StreamHeartbeatScenario implements RegistryScenario {
         }
     }
 
-    /// What a server took.
+    /// The measurements of one server.
     private static final class TargetResult {
         private final RegistryTarget target;
         private final List<Double> cpu = new ArrayList<>();
@@ -187,7 +193,7 @@ final class StreamHeartbeatScenario implements RegistryScenario {
             this.target = target;
         }
 
-        /// Not a number if there is none.
+        /// Returns NaN if there is no measurement.
         double median() {
             return cpu.isEmpty()
                     ? Double.NaN
@@ -195,7 +201,7 @@ final class StreamHeartbeatScenario implements RegistryScenario {
         }
     }
 
-    /// What a process has grown by since this was made, for each connection.
+    /// Measures the memory growth of a process per connection since this object was created.
     private final class MemoryGrowth {
         private final RegistryTarget target;
         private final boolean enabled;

@@ -1,4 +1,5 @@
-/// `./mainstay bench registry`: a node beside real Spring Eureka servers and beside the least that any server needs.
+/// `./mainstay bench registry`: compares a Mainstay node with real Spring Eureka servers and with a
+/// minimal server that gives a lower bound (the floor). Start with [RegistryBench].
 @NullMarked
 package io.mainstay.bench.registry;
 

@@ -5,7 +5,7 @@ import io.mainstay.registry.v1.Instance;
 import io.mainstay.registry.v1.Port;
 import io.mainstay.registry.v1.Register;
 
-/// A registration of usual size: three metadata keys.
+/// Builds the `Register` frame of a typical instance with three metadata keys.
 public final class BenchRegisterFrames {
 
     private BenchRegisterFrames() {}

@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 
-/// Reads many lines on one selector. One thread calls [#poll], any adds lines.
+/// Reads many connections with one selector. One thread calls [#poll]; any thread may add
+/// connections.
 public final class ConnectionPoller implements AutoCloseable {
 
     private static final int READ_BYTES = 64 << 10;
@@ -21,7 +22,8 @@ public final class ConnectionPoller implements AutoCloseable {
         return connection;
     }
 
-    /// Waits up to `maxMs`, at least 1, and takes what came. Returns how many lines had something.
+    /// Waits up to `maxMs` (at least 1) and reads the available data. Returns the number of
+    /// connections that were ready.
     public int poll(long maxMs) throws IOException {
         return selector.select(this::receive, maxMs);
     }

@@ -7,7 +7,8 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
-/// One TCP connection to a server on this machine, with its bytes counted. Any thread writes, its loop's thread reads.
+/// A TCP connection to a local server that counts the bytes received. Any thread may write; only
+/// the thread of its [ConnectionPoller] reads.
 public class CountingConnection implements AutoCloseable {
 
     private final SocketChannel channel;
@@ -24,7 +25,8 @@ public class CountingConnection implements AutoCloseable {
         return channel;
     }
 
-    /// Writes all of it; waits in a loop while the socket is full, which small frames never make it.
+    /// Writes all bytes. Spins while the socket buffer is full, which does not happen with small
+    /// frames.
     public final synchronized void write(byte[] bytes) throws IOException {
         ByteBuffer out = ByteBuffer.wrap(bytes);
         while (out.hasRemaining()) {
@@ -32,7 +34,7 @@ public class CountingConnection implements AutoCloseable {
         }
     }
 
-    /// Reads what there is into `buffer` and takes it.
+    /// Reads the available bytes into `buffer` and passes them to [#onBytes].
     final void receive(ByteBuffer buffer) throws IOException {
         int read = channel.read(buffer.clear());
         if (read < 0) {
@@ -44,15 +46,16 @@ public class CountingConnection implements AutoCloseable {
         onBytes(buffer.flip());
     }
 
-    /// Takes what came; a plain line drops it.
+    /// Handles received bytes. A plain connection discards them.
     void onBytes(ByteBuffer bytes) throws IOException {}
 
-    /// Bytes that came, those of headers and frames included. Exact when the loop stands still.
+    /// Returns the bytes received, including headers and framing. Exact only while the poller is
+    /// not running.
     public final long bytesIn() {
         return bytesIn;
     }
 
-    /// The server has closed the connection, or the stream on it.
+    /// Returns whether the server has closed the connection or its stream.
     public final boolean isClosedByServer() {
         return closedByServer;
     }
@@ -61,7 +64,7 @@ public class CountingConnection implements AutoCloseable {
         closedByServer = true;
     }
 
-    /// Closes with no word, as the end of the process does.
+    /// Closes the socket without a protocol shutdown, as a process exit does.
     @Override
     public final void close() throws IOException {
         channel.close();

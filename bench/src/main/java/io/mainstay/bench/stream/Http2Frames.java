@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// The few frames of HTTP/2 (RFC 9113) that a client of one stream needs.
+/// Encodes the few HTTP/2 frames (RFC 9113) that a single-stream client needs.
 ///
 /// ```
 ///  0        3      4       5          9
@@ -29,7 +29,7 @@ final class Http2Frames {
     static final int ACK = 1;
     private static final int END_HEADERS = 4;
 
-    /// Bytes that the server may send before it is told that they were taken: what grpc-java's client gives.
+    /// The flow-control window in bytes, the same as in grpc-java's client.
     static final int WINDOW = 1 << 20;
 
     private static final int DEFAULT_WINDOW = 65_535;
@@ -40,7 +40,7 @@ final class Http2Frames {
 
     private Http2Frames() {}
 
-    /// Preface, settings and the headers of a gRPC call of `path`.
+    /// Encodes the connection preface, the settings and the headers of a gRPC call to `path`.
     static byte[] encodeOpening(String path) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(PREFACE);
@@ -52,14 +52,15 @@ final class Http2Frames {
         return out.toByteArray();
     }
 
-    /// HPACK (RFC 7541) without its tables: fields of the static table by their index, others as they are.
+    /// Encodes the headers with HPACK (RFC 7541), without a dynamic table: static table entries by
+    /// index, other fields as literals.
     private static byte[] encodeHeaders(String path) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         // :method POST and :scheme http
         out.write(0x80 | 3);
         out.write(0x80 | 6);
-        // :authority, :path and content-type by the index of the name; 31 does not fit into four
-        // bits
+        // :authority, :path and content-type use indexed names. Index 31 does not fit into the
+        // four-bit prefix.
         out.write(1);
         writeString(out, "localhost");
         out.write(4);
@@ -82,7 +83,8 @@ final class Http2Frames {
         return frame(WINDOW_UPDATE, 0, stream, ByteBuffer.allocate(4).putInt(bytes).array());
     }
 
-    /// A gRPC message as one DATA frame: a zero for "not compressed", four bytes of length, the message.
+    /// Encodes a gRPC message as one DATA frame: a zero byte for "not compressed", a four-byte
+    /// length, and the message.
     static byte[] message(byte[] message) {
         ByteBuffer grpc = ByteBuffer.allocate(5 + message.length);
         grpc.put((byte) 0).putInt(message.length).put(message);

@@ -2,7 +2,8 @@ package io.mainstay.bench.stream;
 
 import java.nio.ByteBuffer;
 
-/// Bytes that came and were not taken yet. Holds nothing while it is empty: ten thousand lines have one each.
+/// Buffers bytes that were received but not yet consumed. Releases its array when it is empty,
+/// because each of ten thousand connections has such buffers.
 final class ReceivedByteQueue {
 
     private static final byte[] EMPTY = {};
@@ -36,7 +37,8 @@ final class ReceivedByteQueue {
         return byteAt(at) << 24 | byteAt(at + 1) << 16 | byteAt(at + 2) << 8 | byteAt(at + 3);
     }
 
-    /// The next `length` bytes, which the caller takes before it adds any.
+    /// Removes and returns the next `length` bytes. The caller must consume them before it adds
+    /// more.
     ByteBuffer take(int length) {
         ByteBuffer taken = ByteBuffer.wrap(bytes, from, length);
         from += length;

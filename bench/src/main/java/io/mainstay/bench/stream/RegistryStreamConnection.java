@@ -8,8 +8,8 @@ import io.mainstay.registry.v1.ServerFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// One stream of the streaming protocol over its own connection. It answers what HTTP/2 wants answered (settings, pings, windows) and
-/// gives away whole frames.
+/// One stream of the registry's streaming protocol on its own connection. Handles HTTP/2 settings,
+/// pings and window updates, and passes complete protocol frames to its listener.
 public final class RegistryStreamConnection extends CountingConnection {
 
     private static final byte[] OPENING = Http2Frames.encodeOpening("/mainstay.registry.v1.Registry/Connect");
@@ -19,7 +19,7 @@ public final class RegistryStreamConnection extends CountingConnection {
             Http2Frames.frame(Http2Frames.SETTINGS, Http2Frames.ACK, 0, new byte[0]);
     private static final int GRPC_HEADER_BYTES = 5;
 
-    /// Takes what the server says, on the loop's thread.
+    /// Receives the server's frames on the poller thread.
     public interface Listener {
         void onFrame(RegistryStreamConnection connection, ServerFrame frame) throws IOException;
     }
@@ -30,7 +30,7 @@ public final class RegistryStreamConnection extends CountingConnection {
     private int unacknowledgedBytes;
     private long pings;
 
-    /// Connects, opens the stream and says hello.
+    /// Connects, opens the stream and sends `Hello`.
     public RegistryStreamConnection(int port, Hello.Builder hello, Listener listener) throws IOException {
         super(port);
         this.listener = listener;
@@ -46,7 +46,8 @@ public final class RegistryStreamConnection extends CountingConnection {
         write(HEARTBEAT);
     }
 
-    /// A beat as it goes over the wire: 9 bytes of HTTP/2, 5 of gRPC, 2 of the protocol. Nobody changes it.
+    /// Returns an encoded heartbeat: 9 bytes of HTTP/2, 5 of gRPC and 2 of the protocol. Callers
+    /// must not modify the array.
     public static byte[] heartbeatBytes() {
         return HEARTBEAT;
     }
@@ -55,7 +56,8 @@ public final class RegistryStreamConnection extends CountingConnection {
         return Http2Frames.message(frame.build().toByteArray());
     }
 
-    /// Pings of the server that were answered. Exact when the loop stands still.
+    /// Returns the number of server pings that were acknowledged. Exact only while the poller is
+    /// not running.
     public long pings() {
         return pings;
     }
@@ -98,7 +100,7 @@ public final class RegistryStreamConnection extends CountingConnection {
                 }
             }
             default -> {
-                // A window that opens: beats are too small to be held up by one.
+                // Ignore window updates: heartbeats are too small to be limited by flow control.
             }
         }
     }

@@ -1,10 +1,13 @@
-/// A client of the streaming protocol that costs next to nothing, so that one process can play ten
-/// thousand of them beside the server that is measured.
+/// A very lightweight client of the streaming protocol, so that one process can simulate ten
+/// thousand clients on the same machine as the server under test.
 ///
 /// ```
-/// StreamLoop (one selector) → Line (one TCP connection, counted) → StreamLine (HTTP/2 and gRPC by hand)
+/// ConnectionPoller (one selector)
+///   → CountingConnection (one TCP connection with a byte counter)
+///   → RegistryStreamConnection (minimal HTTP/2 and gRPC)
 /// ```
-/// One stream of a connection, no table of headers, no TLS. Start with [RegistryStreamConnection].
+/// Supports one stream per connection, without an HPACK dynamic table and without TLS. Start with
+/// [RegistryStreamConnection].
 @NullMarked
 package io.mainstay.bench.stream;
 

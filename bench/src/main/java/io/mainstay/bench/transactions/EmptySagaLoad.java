@@ -16,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Submits sagas by dtm's HTTP API and waits for their ends. Their branches call a server here, one after the other, which does nothing.
+/// Submits sagas through dtm's HTTP API and waits for their results. Their branches call a no-op
+/// server in this process, one after another.
 final class EmptySagaLoad implements AutoCloseable {
 
     private static final String SUCCESS = "{\"dtm_result\":\"SUCCESS\"}";
@@ -29,7 +30,7 @@ final class EmptySagaLoad implements AutoCloseable {
     private final LongAdder branchCalls = new LongAdder();
     private final AtomicLong gids = new AtomicLong(System.currentTimeMillis() << 20);
 
-    /// @param port of the node's API, on loopback
+    /// @param port the loopback port of the node's dtm API
     EmptySagaLoad(int port) throws IOException {
         this.port = port;
         threads.execute(this::acceptLoop);
@@ -42,7 +43,7 @@ final class EmptySagaLoad implements AutoCloseable {
                 threads.execute(() -> serveBranchCalls(caller));
             }
         } catch (IOException closed) {
-            // The load is over.
+            // The load has finished.
         }
     }
 
@@ -53,7 +54,7 @@ final class EmptySagaLoad implements AutoCloseable {
                 connection.send("HTTP/1.1 200 OK", SUCCESS);
             }
         } catch (IOException e) {
-            // The node calls again, and the count tells if it did not.
+            // The node retries the call. If it does not, the branch count shows that.
         }
     }
 

@@ -7,14 +7,14 @@ import java.net.URI;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// How many ids one thread gets from the Java library.
+/// Measures how many ids per second one thread gets from the Java client library.
 final class IdGenerationScenario {
 
     private static final int BATCH_SIZE = 10_000;
 
     private IdGenerationScenario() {}
 
-    /// @param port of the node's admin API, on loopback
+    /// @param port the loopback port of the node's admin API
     static double perSecond(int port, int seconds) {
         IdGenerator ids =
                 IdGenerator.of(List.of(URI.create("http://127.0.0.1:" + port)), Credentials.NONE);

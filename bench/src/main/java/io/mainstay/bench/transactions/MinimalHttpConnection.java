@@ -6,7 +6,8 @@ import java.io.InputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/// One connection with messages of HTTP/1.1 that say their length, at either end. It costs little, so that the cores are the node's.
+/// The client or server end of an HTTP/1.1 connection whose messages have a `Content-Length`. It is
+/// lightweight, which leaves the CPU to the node.
 final class MinimalHttpConnection implements AutoCloseable {
 
     private static final String CONTENT_LENGTH = "content-length:";
@@ -14,7 +15,7 @@ final class MinimalHttpConnection implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
 
-    /// @param startLine its first line; empty: the connection has ended
+    /// @param startLine the request or status line; empty if the connection was closed
     record Message(String startLine, String body) {}
 
     MinimalHttpConnection(Socket socket) throws IOException {
@@ -23,8 +24,8 @@ final class MinimalHttpConnection implements AutoCloseable {
         socket.setTcpNoDelay(true);
     }
 
-    /// @param head lines without the last line's end
-    /// @param json in ASCII
+    /// @param head the start line and any headers, without the final line break
+    /// @param json the body, in ASCII
     void send(String head, String json) throws IOException {
         String message =
                 head

@@ -3,12 +3,14 @@ package io.mainstay.bench.transactions;
 import java.io.IOException;
 import java.net.NetworkInterface;
 
-/// A network namespace in which there is nothing but loopback: whoever listens on all addresses there is reached by nobody else. `./mainstay bench transactions` makes it.
+/// Checks that this process runs in a network namespace with only a loopback interface. A server
+/// that binds to all addresses there is unreachable from outside. `./mainstay bench transactions`
+/// creates the namespace.
 final class NetworkNamespaceCheck {
 
     private NetworkNamespaceCheck() {}
 
-    /// @throws IOException if this process is not in one
+    /// @throws IOException if this process is not in such a namespace
     static void requireIsolated() throws IOException {
         for (NetworkInterface networkInterface : NetworkInterface.networkInterfaces().toList()) {
             if (networkInterface.isUp() && !networkInterface.isLoopback()) {

@@ -7,13 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Starts Seata's server with its store in a file. It listens on all addresses and cannot be told
-/// otherwise, so it needs [NetworkNamespaceCheck].
+/// Starts the Seata server with its file store. It always binds to all addresses, so it needs an
+/// isolated network; see [NetworkNamespaceCheck].
 final class SeataServerLauncher {
 
     private SeataServerLauncher() {}
 
-    /// @param syncs whether it syncs before it answers, as the node does; its makers' default does not
+    /// @param syncs whether it syncs before it responds, as a Mainstay node does; by default Seata
+    ///     does not
     static ServerProcess start(String java, String classpath, Path workDirectory, boolean syncs)
             throws IOException, InterruptedException {
         int port = ServerProcess.freePort();
@@ -32,7 +33,7 @@ final class SeataServerLauncher {
                 """);
         List<String> command = ServerProcess.jvmCommand(java, classpath);
         int at = command.indexOf("-cp");
-        // It takes no settings as arguments.
+        // The Seata server does not accept settings as program arguments.
         command.addAll(
                 at,
                 List.of(

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/// Transactions without work at a node and at Seata's server, in turn, with Seata's own client.
+/// Compares empty transactions on a Mainstay node and on the Seata server, alternately, with
+/// Seata's own client.
 @Command(
         name = "transactions",
         description =
@@ -70,11 +71,11 @@ public final class TransactionBench implements Callable<Integer> {
             description = "Skip the Seata server that does not sync")
     private boolean syncingOnly;
 
-    /// One load of one server.
+    /// One load against one server.
     private interface Measurement {
-        /// @param warmUpSeconds seconds of load that do not count: client and server compile their
-        ///     code then
-        /// @return seconds of the server's processor time for a million transactions
+        /// @param warmUpSeconds seconds of unmeasured load that warm up the JIT of client and
+        ///     server
+        /// @return the server's CPU seconds per million transactions
         double measure(int warmUpSeconds) throws Exception;
     }
 
@@ -105,7 +106,8 @@ public final class TransactionBench implements Callable<Integer> {
                     "failed",
                     "CPU-s per million");
             for (int branchCount : branches) {
-                // Seata's file store stalls when it has much history: each load has new servers.
+                // Seata's file store stalls when it has a long history, so each load gets new
+                // servers.
                 Path directory = Files.createDirectory(workDirectory.resolve("branches-" + branchCount));
                 if (!nodeOnly && !syncingOnly) {
                     servers.add(SeataServerLauncher.start(java, peerClasspath, directory, false));
@@ -127,7 +129,7 @@ public final class TransactionBench implements Callable<Integer> {
         }
     }
 
-    /// @param servers the node first
+    /// @param servers the servers, with the Mainstay node first
     private void compare(List<ServerProcess> servers, int dtmPort, int branchCount, Path workDirectory)
             throws Exception {
         ServerProcess node = servers.getFirst();

@@ -1,12 +1,12 @@
 package io.mainstay.bench.transactions;
 
-/// What came of a load.
+/// The result of one transaction load.
 ///
-/// @param transactions that succeeded
-/// @param branches that the coordinator has called
+/// @param transactions the number of successful transactions
+/// @param branches the number of branches that the coordinator called
 record TransactionLoadResult(long transactions, long failed, long medianUs, long p99Us, long branches) {
 
-    /// @param line `end` and the five numbers, as Seata's load prints them
+    /// @param line `end` followed by the five numbers, as the Seata load generator prints them
     static TransactionLoadResult parse(String line) {
         String[] fields = line.split(" ");
         return new TransactionLoadResult(

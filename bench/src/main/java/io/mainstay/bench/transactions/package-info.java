@@ -1,4 +1,5 @@
-/// Global transactions beside Seata's server. Start with [TransactionBench].
+/// Global transaction benchmarks that compare a Mainstay node with the Seata server. Start with
+/// [TransactionBench].
 @NullMarked
 package io.mainstay.bench.transactions;
 

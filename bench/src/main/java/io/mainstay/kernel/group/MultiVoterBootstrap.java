@@ -12,13 +12,14 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/// Voters that begin as a cluster, for the bench only: a node of production begins alone, and others join it. It stands in the kernel's package
-/// because founding a cluster is nobody else's business yet.
+/// Bootstraps raft groups with several initial voters, for benchmarks only. In production, one node
+/// bootstraps alone and the others join it. This class is in the kernel's package because
+/// multi-voter bootstrap is not a public API.
 public final class MultiVoterBootstrap {
 
     private MultiVoterBootstrap() {}
 
-    /// @param voters how many; their ids are 1 and up
+    /// @param voters the number of voters; their ids start at 1
     public static RaftGroups open(
             int voters,
             RaftGroupsConfig config,
@@ -45,7 +46,7 @@ public final class MultiVoterBootstrap {
                 });
     }
 
-    /// Names, not addresses: who is where, only the link knows.
+    /// Uses an unresolved host name, because only the peer link knows the real addresses.
     private static Voter voter(int id) {
         return new Voter(id, directoryId(id), InetSocketAddress.createUnresolved("node-" + id, 7000));
     }

@@ -1,4 +1,4 @@
-/// What the bench needs of the inside of the kernel.
+/// Benchmark code that needs package-private access to the kernel. See [MultiVoterBootstrap].
 @NullMarked
 package io.mainstay.kernel.group;
 

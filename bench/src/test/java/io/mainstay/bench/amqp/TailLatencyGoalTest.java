@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 
 class TailLatencyGoalTest {
 
-    /// All but one message in a hundred take `typical` microseconds, that one `worst`.
+    /// Returns latencies where 99 % of the messages take `typical` microseconds and 1 % take
+    /// `worst`.
     private static FixedRateAmqpLoad.Latencies load(int typical, int worst, double cpuSeconds) {
         Histogram delivered = new Histogram(3);
         delivered.recordValueWithCount(typical, 990);

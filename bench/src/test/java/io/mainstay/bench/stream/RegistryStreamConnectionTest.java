@@ -16,7 +16,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The client by hand, against bytes that come in every way they may.
+/// Tests the minimal streaming client with arbitrarily fragmented input.
 class RegistryStreamConnectionTest {
 
     private static final ServerFrame WELCOME =
@@ -32,7 +32,7 @@ class RegistryStreamConnectionTest {
         serverBytes.writeBytes(Http2Frames.message(WELCOME.toByteArray()));
         serverBytes.writeBytes(Http2Frames.frame(Http2Frames.PING, 0, 0, PING));
         byte[] update = Http2Frames.message(UPDATE.toByteArray());
-        // One message in two frames of DATA.
+        // Split one message across two DATA frames.
         byte[] first = java.util.Arrays.copyOfRange(update, Http2Frames.HEADER_BYTES, Http2Frames.HEADER_BYTES + 3);
         byte[] second = java.util.Arrays.copyOfRange(update, Http2Frames.HEADER_BYTES + 3, update.length);
         serverBytes.writeBytes(Http2Frames.frame(Http2Frames.DATA, 0, Http2Frames.STREAM_ID, first));

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// Sentences about clients that come without credentials and are refused once their port is closed.
+/// Builds the warnings about unauthenticated clients that are rejected once their listener requires
+/// credentials.
 public final class LockoutWarnings {
 
     static final String ACCESS_PATH = "/access";
@@ -23,19 +24,20 @@ public final class LockoutWarnings {
 
     private LockoutWarnings() {}
 
-    /// What closing these ports does to clients; empty if it does nothing to any.
+    /// Returns the warning for closing these listeners; empty if no client is affected.
     static String forClosing(AdminClient client, Collection<String> ports) {
         return warning(client.get(ACCESS_PATH), ports);
     }
 
-    /// What a new user who is not a CLIENT does to clients: the whole node is closed, but for what was opened by name.
+    /// Returns the warning for adding a user whose role is not CLIENT. That closes all listeners
+    /// except those opened explicitly.
     public static String forNewUser(AdminClient client) {
         Object response;
         try {
             response = client.get(ACCESS_PATH);
         } catch (CliException failure) {
             if (failure.exitCode() == ExitCode.NOT_FOUND) {
-                // An older node: its first user closes everything.
+                // An older node has no such endpoint: its first user closes all listeners.
                 return "";
             }
             throw failure;
@@ -63,7 +65,7 @@ public final class LockoutWarnings {
                         + ".";
     }
 
-    /// Those who came in at the ports, as `ORDERS (3), CART (1)`.
+    /// Lists the unauthenticated clients of the listeners, as in `ORDERS (3), CART (1)`.
     static String clientNames(@Nullable Object response, Predicate<Object> ports) {
         List<String> names = new ArrayList<>();
         int omitted = 0;
@@ -73,7 +75,7 @@ public final class LockoutWarnings {
                 continue;
             }
             if (names.size() < MAX_NAMES) {
-                // Strangers choose these names.
+                // Untrusted clients choose these names.
                 names.add(
                         "%s (%s)"
                                 .formatted(

@@ -1,4 +1,4 @@
-/// `mainstay access …`: which ports ask for credentials.
+/// `mainstay access …`: controls which listeners require authentication. Start with [AccessCli].
 @NullMarked
 package io.mainstay.cli.access;
 

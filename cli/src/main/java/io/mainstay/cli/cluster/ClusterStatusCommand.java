@@ -100,7 +100,7 @@ final class ClusterStatusCommand extends AdminCommand {
         return table;
     }
 
-    /// `n2: 17` for a node that lacks 17 entries.
+    /// Formats replication lag: `n2: 17` for a node that is 17 entries behind.
     private static String formatLag(@Nullable Object response, @Nullable Object byNode) {
         return byNode instanceof Map<?, ?> nodes
                 ? nodes.entrySet().stream()

@@ -83,7 +83,7 @@ final class DrainCommand extends AdminCommand {
         return ExitCode.OK;
     }
 
-    /// What becomes of each raft group that the node leads.
+    /// Describes the effect of the drain on each raft group that the node leads.
     private TextTable plan(@Nullable Object cluster) {
         Object nodeId =
                 CliJson.list(cluster, "nodes").stream()
@@ -111,7 +111,7 @@ final class DrainCommand extends AdminCommand {
         return table;
     }
 
-    /// Raft groups that it leads and that have other voters.
+    /// Counts the raft groups that the node leads and that have other voters.
     private static long countLedGroups(AdminClient client, @Nullable Object nodeId) {
         return CliJson.list(client.get("/cluster"), "groups").stream()
                 .filter(group -> String.valueOf(CliJson.member(group, "leader")).equals("" + nodeId))

@@ -52,7 +52,7 @@ final class InviteNodeCommand extends AdminCommand {
         return ExitCode.OK;
     }
 
-    /// What to type on the next machine.
+    /// Returns the command to run on the joining machine.
     static String joinCommand(@Nullable Object invitation) {
         return "  mainstay start --join %s --token %s"
                 .formatted(

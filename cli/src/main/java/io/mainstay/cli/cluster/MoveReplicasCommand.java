@@ -37,7 +37,7 @@ final class MoveReplicasCommand extends AdminCommand {
 
     private static final long POLL_INTERVAL_MS = 1_000;
 
-    /// A node that starts anew does not answer meanwhile.
+    /// A node does not respond while it restarts.
     private static final int MAX_FAILED_POLLS = 120;
 
     private static final int MAX_POLLS_WITHOUT_MOVE = 5;
@@ -171,7 +171,7 @@ final class MoveReplicasCommand extends AdminCommand {
         return table;
     }
 
-    /// Until the first node has no copies any more.
+    /// Waits until the target node has the replicas and the source node has none.
     private void awaitMove(AdminClient client, @Nullable Object move) {
         String previousState = "";
         int failedPolls = 0;
@@ -191,7 +191,7 @@ final class MoveReplicasCommand extends AdminCommand {
             if (sourceReleased && Boolean.TRUE.equals(hasReplicas(cluster, CliJson.member(move, "to")))) {
                 return;
             }
-            // A node that hears of changes late may not know the move yet.
+            // A lagging node may not know about the move yet.
             pollsWithoutMove =
                     cluster == null || sourceReleased || Objects.equals(CliJson.member(cluster, "movingFrom"), from)
                             ? 0
@@ -218,7 +218,7 @@ final class MoveReplicasCommand extends AdminCommand {
         }
     }
 
-    /// Whether a node has any; null if nobody says so.
+    /// Returns whether a node hosts data replicas; null if unknown.
     private static @Nullable Object hasReplicas(@Nullable Object cluster, @Nullable Object nodeId) {
         return CliJson.list(cluster, "nodes").stream()
                 .filter(each -> Objects.equals(CliJson.member(each, "node"), nodeId))

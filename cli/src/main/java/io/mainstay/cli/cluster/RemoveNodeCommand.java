@@ -81,7 +81,8 @@ final class RemoveNodeCommand extends AdminCommand {
         return table;
     }
 
-    /// Until no raft group counts on the node's vote: from then on another one may be lost.
+    /// Waits until the node is not a voter of any raft group. Only then can the cluster tolerate
+    /// another failure.
     private void awaitVoterRemoval(AdminClient client, @Nullable Object nodeId) {
         long previous = -1;
         for (long waitedMs = 0; waitedMs < TIMEOUT.toMillis(); waitedMs += POLL_INTERVAL_MS) {

@@ -135,7 +135,7 @@ final class ReplaceNodeCommand extends AdminCommand {
         out().flush();
     }
 
-    /// Until the node is none of the cluster.
+    /// Waits until the node is no longer a cluster member.
     private void awaitRemoval(AdminClient client, @Nullable Object nodeId) {
         String previousState = "";
         int pollsNotLeaving = 0;
@@ -148,7 +148,7 @@ final class ReplaceNodeCommand extends AdminCommand {
             if (member.isEmpty()) {
                 return;
             }
-            // A node that hears of changes late may not know the wish yet.
+            // A lagging node may not know about the replacement yet.
             pollsNotLeaving =
                     Boolean.FALSE.equals(CliJson.member(member.get(), "leaving")) ? pollsNotLeaving + 1 : 0;
             if (pollsNotLeaving > MAX_POLLS_NOT_LEAVING) {

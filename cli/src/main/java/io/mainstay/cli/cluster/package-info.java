@@ -1,4 +1,4 @@
-/// `mainstay cluster`: the nodes of a cluster. Start with [ClusterCli].
+/// `mainstay cluster`: cluster status, membership and maintenance. Start with [ClusterCli].
 @NullMarked
 package io.mainstay.cli.cluster;
 

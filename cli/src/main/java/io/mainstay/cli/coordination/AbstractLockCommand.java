@@ -12,7 +12,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Runs a program while it holds permits of a lock. The sub-class says how many of how many.
+/// Runs a program while holding permits of a lock. The subclass defines the requested and the total
+/// number of permits.
 abstract class AbstractLockCommand extends AdminCommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the lock.")
@@ -43,7 +44,7 @@ abstract class AbstractLockCommand extends AdminCommand {
 
     abstract int totalPermits();
 
-    /// For others to see.
+    /// Returns the holder's data, which other clients can read.
     String holderData() {
         return "";
     }

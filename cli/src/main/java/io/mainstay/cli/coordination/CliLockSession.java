@@ -11,10 +11,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// A lock of this process: a session, which a thread keeps alive, and what it holds. It is lost when nothing was heard of the node for as long as the session lasts.
+/// A coordination session and the lock that it holds for this process. A background thread sends
+/// heartbeats. The lock is lost when the session expires, or when no heartbeat succeeds within the
+/// session timeout.
 final class CliLockSession implements AutoCloseable {
 
-    /// Of one call: below the patience of the client.
+    /// Must stay below the client's response timeout.
     private static final int MAX_WAIT_PER_REQUEST_MS = 4_000;
 
     private static final int HEARTBEATS_PER_TIMEOUT = 4;
@@ -84,9 +86,9 @@ final class CliLockSession implements AutoCloseable {
         }
     }
 
-    /// Waits for permits.
+    /// Waits for the permits.
     ///
-    /// @return the token of the grant
+    /// @return the fencing token of the grant
     long acquire(int permits, int totalPermits, String data, long waitSeconds) {
         long startNanos = System.nanoTime();
         Map<String, Object> request = new LinkedHashMap<>();

@@ -2,7 +2,7 @@ package io.mainstay.cli.coordination;
 
 import io.mainstay.cli.CommandTree;
 
-/// Puts the commands on coordination below the program.
+/// Registers the coordination commands on the root command.
 public final class CoordinationCommands {
 
     private CoordinationCommands() {}

@@ -185,8 +185,8 @@ final class ImportZnodesCommand extends AdminCommand {
         }
     }
 
-    /// Paths that differ between two reads. `pzxid` is ignored: it changes when the ephemeral znodes
-    /// of stopped clients expire.
+    /// Paths that differ between two reads. `pzxid` is ignored: it changes when the ephemeral
+    /// znodes of stopped clients expire.
     private static List<String> changes(ZnodeImportSource first, ZnodeImportSource second) {
         List<String> changed = new ArrayList<>();
         for (ZnodeRecord before : first.all()) {

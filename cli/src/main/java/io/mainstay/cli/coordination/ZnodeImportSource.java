@@ -16,7 +16,7 @@ final class ZnodeImportSource {
 
     final String rootPath;
 
-    /// By path, so a parent comes before its children.
+    /// Sorted by path, so a parent comes before its children.
     private final TreeMap<String, ZnodeRecord> znodes = new TreeMap<>();
 
     private final List<String> warnings = new ArrayList<>();
@@ -51,7 +51,7 @@ final class ZnodeImportSource {
         }
     }
 
-    /// Notes that a reserved path is left out; warns if it may hold user data.
+    /// Records that a reserved path is skipped, and warns if it may hold user data.
     void noteSkipped(String path) {
         if (path.equals("/mainstay")) {
             warn(

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/// The znodes of the tree that a command is about, and the calls on them that several commands make.
+/// The `--tree` option of the znode commands, and the admin API requests that they share.
 final class ZnodeTreeOptions {
 
     private static final int PAGE_SIZE = 1_000;
@@ -22,19 +22,19 @@ final class ZnodeTreeOptions {
                     "Number of the znode tree: 2 is served on the first port of 'zookeeper.tree-ports' (default: ${DEFAULT-VALUE}).")
     private int tree = 1;
 
-    /// The path of the call that concerns one znode.
+    /// Returns the API path for one znode.
     String znodePath(String path) {
         return "/coordination/znodes?path="
                 + AdminClient.encodeSegment(path)
                 + (tree == 1 ? "" : "&tree=" + tree);
     }
 
-    /// The path of the call `import` or `export`.
+    /// Returns the API path for `import` or `export`.
     String bulkPath(String name) {
         return "/coordination/znodes/" + name + "?tree=" + tree;
     }
 
-    /// Hands over all children of a znode, by name.
+    /// Passes every child of a znode to `each`, in name order.
     void forEachChild(AdminClient client, String path, BiConsumer<String, @Nullable Object> each) {
         String after = "";
         while (true) {

@@ -49,7 +49,7 @@ final class ZooKeeperDataDirReader {
     private final ZooKeeperTxnReplayer replay = new ZooKeeperTxnReplayer();
     private long snapshotZxid;
 
-    /// Of the last transaction in the logs, including those before the snapshot.
+    /// The zxid of the last transaction in the logs, including those before the snapshot.
     private long lastLoggedZxid = -1;
 
     private ZooKeeperDataDirReader() {}
@@ -86,7 +86,7 @@ final class ZooKeeperDataDirReader {
         return times;
     }
 
-    /// The matching files by the zxid in their names.
+    /// Returns the matching files, keyed by the zxid in their names.
     private static NavigableMap<Long, Path> list(Path directory, Pattern names) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new IOException(directory + " is not a directory");

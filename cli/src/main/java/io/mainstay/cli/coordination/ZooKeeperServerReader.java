@@ -147,7 +147,7 @@ final class ZooKeeperServerReader implements AutoCloseable {
         int cversion = stat.readInt();
         znode.aclVersion = stat.readInt();
         long owner = stat.readLong();
-        // Early releases of 3.5 show containers to clients.
+        // Early 3.5 releases expose the container flag to clients.
         znode.container = owner == Long.MIN_VALUE;
         znode.session = znode.container ? 0 : owner;
         stat.readInt();
@@ -221,7 +221,7 @@ final class ZooKeeperServerReader implements AutoCloseable {
         return response.readInt();
     }
 
-    /// The body of the next response; `null` if the znode does not exist.
+    /// Returns the body of the next response; `null` if the znode does not exist.
     private @Nullable JuteInput readResponse(String subject) throws IOException {
         JuteInput response = readFrame();
         int error = readHeader(response);

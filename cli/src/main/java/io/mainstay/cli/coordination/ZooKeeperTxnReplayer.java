@@ -65,7 +65,7 @@ final class ZooKeeperTxnReplayer {
         }
     }
 
-    /// @param in positioned behind the header
+    /// @param in positioned after the header
     void apply(Header header, JuteInput in) throws IOException {
         if (header.type != MULTI) {
             applyOne(header, header.type, in);

@@ -1,4 +1,5 @@
-/// Commands on znodes and locks.
+/// Commands for znodes, locks, counters, Bloom filters, shared caches and ids, and the import from
+/// ZooKeeper. Start with [CoordinationCommands].
 @NullMarked
 package io.mainstay.cli.coordination;
 

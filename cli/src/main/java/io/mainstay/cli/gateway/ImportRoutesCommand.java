@@ -114,7 +114,8 @@ final class ImportRoutesCommand extends AdminCommand {
         }
     }
 
-    /// Only those of the environment that the file names.
+    /// Returns the placeholder values. Includes only the environment variables that the file
+    /// references.
     private Map<String, String> resolvePlaceholders(byte[] bytes) {
         Map<String, String> values = new TreeMap<>();
         String text =
@@ -124,7 +125,7 @@ final class ImportRoutesCommand extends AdminCommand {
             String name = names.group(1);
             @Nullable String value = System.getenv(name);
             if (value == null && name.contains(".")) {
-                // As in Spring, BOOKS_URL stands for books.url.
+                // Follows Spring's relaxed binding: BOOKS_URL supplies books.url.
                 String variable = name.toUpperCase(Locale.ROOT).replace('.', '_');
                 value = System.getenv(variable.replace("-", ""));
                 value = value != null ? value : System.getenv(variable.replace('-', '_'));

@@ -5,7 +5,7 @@ import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
-/// What the node says after a change of the routes.
+/// Summarizes the node's response to a route change in one line.
 final class RouteChangeSummary {
 
     private RouteChangeSummary() {}
@@ -28,7 +28,7 @@ final class RouteChangeSummary {
         return summary.toString();
     }
 
-    /// How many there are, as people say it.
+    /// Formats the number of routes: `1 route`, `3 routes`.
     static String routeCount(@Nullable Object response) {
         String count = String.valueOf(CliJson.member(response, "routes"));
         return count + (count.equals("1") ? " route" : " routes");

@@ -1,4 +1,4 @@
-/// `mainstay route`: routes of the gateway.
+/// `mainstay route`: manages the gateway's routes. Start with [RouteCli].
 @NullMarked
 package io.mainstay.cli.gateway;
 

@@ -1,4 +1,4 @@
-/// Commands on jobs. Start with [JobCli].
+/// `mainstay job`: manages scheduled jobs. Start with [JobCli].
 @NullMarked
 package io.mainstay.cli.job;
 

@@ -2,7 +2,7 @@ package io.mainstay.cli.log;
 
 import io.mainstay.cli.CommandTree;
 
-/// Puts the commands on topics and consumer groups below the program.
+/// Registers the topic and consumer group commands on the root command.
 public final class TopicAndGroupCommands {
 
     private TopicAndGroupCommands() {}

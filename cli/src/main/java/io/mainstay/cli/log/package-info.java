@@ -1,4 +1,4 @@
-/// Commands on topics and consumer groups.
+/// Commands for Kafka topics and consumer groups. Start with [TopicCli] and [ConsumerGroupCli].
 @NullMarked
 package io.mainstay.cli.log;
 

@@ -7,7 +7,8 @@ import io.mainstay.cli.CliJson;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// A value of an argument as somebody types it: `true` and `false`, whole numbers, text; text that looks like one of these in double quotes.
+/// Parses the value of a `KEY=VALUE` argument as a boolean, an integer or a string. Double quotes
+/// force a string.
 final class ArgumentValueParser {
 
     private ArgumentValueParser() {}

@@ -5,7 +5,7 @@ import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
-/// What the commands on limits of virtual hosts and of users share.
+/// API paths and table layout shared by the user and virtual host limit commands.
 final class LimitCommandSupport {
 
     static final String VHOST_LIMITS_PATH = "/messaging/vhost-limits";
@@ -13,7 +13,7 @@ final class LimitCommandSupport {
 
     private LimitCommandSupport() {}
 
-    /// @param ownerField what is limited, as the items name it
+    /// @param ownerField the JSON field that names the user or virtual host
     static TextTable table(@Nullable Object response, String ownerField, String title) {
         TextTable table = new TextTable(title, "limit", "max");
         for (Object item : CliJson.list(response, "items")) {

@@ -4,10 +4,10 @@ import io.mainstay.cli.AdminClient;
 
 import picocli.CommandLine.Parameters;
 
-/// Which limit a command is about, and of what.
+/// The parameters that identify a limit: a user or virtual host, and the name of the limit.
 abstract class LimitTarget {
 
-    /// Where limits of that kind are in the admin API.
+    /// Returns the admin API path of this kind of limit.
     abstract String basePath();
 
     abstract String name();
@@ -18,7 +18,7 @@ abstract class LimitTarget {
         return basePath() + "/" + AdminClient.encodeSegment(name()) + "/" + AdminClient.encodeSegment(limit());
     }
 
-    /// Of a user.
+    /// A user limit.
     static final class OfUser extends LimitTarget {
 
         @Parameters(index = "0", paramLabel = "USER", description = "Name of the user.")
@@ -46,7 +46,7 @@ abstract class LimitTarget {
         }
     }
 
-    /// Of a virtual host.
+    /// A virtual host limit.
     static final class OfVhost extends LimitTarget {
 
         @Parameters(index = "0", paramLabel = "VHOST", description = "Name of the virtual host.")

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Predicate;
 
-/// One item of a list that the node answered with, where it has no call for one.
+/// Finds one item in a list response, for resources that the admin API cannot fetch by name.
 final class ListItemFinder {
 
     private ListItemFinder() {}
 
-    /// @param description for the error, if it is not there
+    /// @param description names the item in the not-found error
     static Object find(@Nullable Object response, String description, Predicate<Object> matches) {
         for (Object item : CliJson.list(response, "items")) {
             if (matches.test(item)) {

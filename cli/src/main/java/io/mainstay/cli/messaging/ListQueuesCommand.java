@@ -41,7 +41,7 @@ final class ListQueuesCommand extends MessagingAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        // Figures are asked for with the highest first.
+        // Numeric fields sort in descending order.
         String order =
                 sort.isEmpty() ? "" : "&sort=" + sort + "&reverse=" + !sort.matches("name|type");
         String nameFilter = find.isEmpty() ? "" : "&name=" + AdminClient.encodeSegment(find);

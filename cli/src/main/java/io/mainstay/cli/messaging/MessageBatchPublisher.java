@@ -8,10 +8,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Sends messages to the node, many in one call and one call after the other, so that they stay in their order.
+/// Publishes messages through the admin API in batches. Sends one batch at a time to preserve their
+/// order.
 final class MessageBatchPublisher {
 
-    /// Below what the API takes in one call.
+    /// Below the admin API's limits per request.
     private static final int MAX_BATCH_MESSAGES = 500;
 
     private static final int MAX_BATCH_CHARS = 1 << 20;
@@ -22,9 +23,9 @@ final class MessageBatchPublisher {
     private int batchChars;
     private Totals total = new Totals(0, 0, 0, 0);
 
-    /// @param unrouted went to no queue
-    /// @param rejected by a full queue
-    /// @param unknown may have been kept
+    /// @param unrouted messages routed to no queue
+    /// @param rejected messages rejected by a full queue
+    /// @param unknown messages that may or may not have been stored
     record Totals(long published, long unrouted, long rejected, long unknown) {
 
         Totals plus(Object response) {

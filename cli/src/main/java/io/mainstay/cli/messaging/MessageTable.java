@@ -5,7 +5,7 @@ import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
-/// Messages as a table.
+/// Formats peeked or consumed messages as a table.
 final class MessageTable {
 
     private MessageTable() {}

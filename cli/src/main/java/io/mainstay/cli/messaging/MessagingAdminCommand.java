@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 
 import java.util.Map;
 
-/// What commands on messaging share: the virtual host, and paths of the admin API.
+/// Base class for messaging commands. Provides the `--vhost` option and builds admin API paths.
 abstract class MessagingAdminCommand extends AdminCommand {
 
     @Option(names = "--vhost", paramLabel = "NAME", description = "The virtual host (default: /).")
@@ -23,12 +23,12 @@ abstract class MessagingAdminCommand extends AdminCommand {
         return "/messaging/connections?";
     }
 
-    /// All of a kind, or a call that has no name.
+    /// Returns the path of a collection, or of an action that takes no name.
     final String path(String kind) {
         return "/messaging/" + kind + "?vhost=" + AdminClient.encodeSegment(vhost);
     }
 
-    /// One of a kind by its name.
+    /// Returns the path of one named resource.
     final String path(String kind, String name) {
         return "/messaging/"
                 + kind
@@ -38,7 +38,7 @@ abstract class MessagingAdminCommand extends AdminCommand {
                 + AdminClient.encodeSegment(vhost);
     }
 
-    /// Something below one of a kind.
+    /// Returns the path of a subresource.
     final String path(String kind, String name, String subresource) {
         return "/messaging/"
                 + kind
@@ -50,7 +50,7 @@ abstract class MessagingAdminCommand extends AdminCommand {
                 + AdminClient.encodeSegment(vhost);
     }
 
-    /// Values as they were typed, with the types that they look like.
+    /// Converts argument strings to typed values; see [ArgumentValueParser].
     static Map<String, Object> parseValues(Map<String, String> texts) {
         return ArgumentValueParser.parse(texts);
     }

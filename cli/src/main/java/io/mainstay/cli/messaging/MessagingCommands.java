@@ -4,7 +4,7 @@ import io.mainstay.cli.CommandTree;
 
 import picocli.CommandLine;
 
-/// Puts the commands on messaging below the program.
+/// Registers the messaging commands on the root command.
 public final class MessagingCommands {
 
     private MessagingCommands() {}

@@ -28,7 +28,7 @@ import java.util.Map;
         })
 final class MoveMessagesCommand extends MessagingAdminCommand {
 
-    /// What the node moves in one call at most.
+    /// Max number of messages that the node moves per request.
     private static final long MAX_BATCH_SIZE = 10_000;
 
     @Parameters(index = "0", paramLabel = "QUEUE", description = "The source queue.")
@@ -54,7 +54,8 @@ final class MoveMessagesCommand extends MessagingAdminCommand {
         while (remaining > 0 && stopReason.isEmpty()) {
             Object response = client.post(path("queues", queue, "move"), body(remaining));
             long batchMoved = number(response, "moved");
-            // Bounded by what the first call found: what comes in meanwhile, or back, is not moved.
+            // The first response bounds the total, so messages that arrive or return during the
+            // move are not moved.
             remaining = (moved == 0 ? Math.min(remaining, number(response, "ready")) : remaining) - batchMoved;
             moved += batchMoved;
             stopReason = String.valueOf(CliJson.member(response, "stopped"));

@@ -120,7 +120,7 @@ final class PublishCommand extends MessagingAdminCommand {
         return ExitCode.OK;
     }
 
-    /// @param body payload, encoding and what else the input says of the message
+    /// @param body the payload, its encoding and any other message fields from the input
     private Map<String, Object> message(Map<String, Object> body) {
         Map<String, Object> message = new LinkedHashMap<>();
         message.put("exchange", exchange);

@@ -23,16 +23,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Messages that come by files and standard input.
+/// Reads the messages for `mainstay publish` from files and standard input.
 ///
-/// @param files `-` is standard input; none: that alone
-/// @param linePerMessage each line is a message; otherwise each file is one
-/// @param jsonMessages each line is an answer of the node that has messages, or one message
+/// @param files `-` is standard input, which is also the default
+/// @param linePerMessage whether each line is a message, instead of each file
+/// @param jsonMessages whether each line is JSON: one message, or an admin API response with
+///     messages
 record PublishInputReader(List<String> files, boolean linePerMessage, boolean jsonMessages) {
 
     private static final String STANDARD_INPUT = "-";
 
-    /// What a message is published with of all that is told of one that was looked at.
+    /// The fields of a peeked or consumed message that are published again.
     private static final Set<String> REPUBLISHED_FIELDS =
             Set.of(
                     "payload",
@@ -45,7 +46,7 @@ record PublishInputReader(List<String> files, boolean linePerMessage, boolean js
                     "priority",
                     "type");
 
-    /// Larger bodies go by AMQP.
+    /// Larger bodies must be published over AMQP.
     private static final int MAX_BYTES = 1 << 20;
 
     void forEach(Consumer<Map<String, Object>> each) {

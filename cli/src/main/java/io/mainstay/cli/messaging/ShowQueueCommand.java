@@ -49,7 +49,7 @@ final class ShowQueueCommand extends MessagingAdminCommand {
         return table;
     }
 
-    /// Who it is and, of a reader of a stream, where.
+    /// Describes a consumer, with its offset and lag if it reads a stream.
     private static String describeConsumer(Object consumer) {
         String line =
                 "%s, channel %s, prefetch %s"

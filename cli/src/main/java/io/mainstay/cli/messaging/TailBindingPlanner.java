@@ -16,16 +16,18 @@ import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 
-/// The bindings by which a further queue gets copies of what others get.
+/// Computes the bindings that give the temporary queue of `mainstay tail` a copy of each message.
 ///
-/// @param collectionPath path of all of a kind
-/// @param resourcePath path of one of a kind by its name
+/// @param collectionPath builds the API path of a collection
+/// @param resourcePath builds the API path of one named resource
 record TailBindingPlanner(AdminClient client, UnaryOperator<String> collectionPath, BinaryOperator<String> resourcePath) {
 
-    /// A binding more would take messages away from the others there, as each goes to one of them.
+    /// This exchange type routes each message to one queue, so an extra binding would take messages
+    /// from the other queues.
     private static final String CONSISTENT_HASH = "x-consistent-hash";
 
-    /// What an exchange routes, or what it routes by `keys`.
+    /// Returns bindings for `keys`, or for everything that the exchange routes if there are no
+    /// keys.
     List<Map<String, Object>> forExchange(String exchange, List<String> keys) {
         String type = routingType(exchange);
         List<Map<String, Object>> bindings = new ArrayList<>();
@@ -52,12 +54,13 @@ record TailBindingPlanner(AdminClient client, UnaryOperator<String> collectionPa
                 }
                 yield keys;
             }
-            // A fanout looks at nothing, and headers without arguments are there in every message.
+            // A fanout exchange ignores the key, and a headers binding without arguments matches
+            // every message.
             default -> List.of("");
         };
     }
 
-    /// What is routed to a queue by its bindings.
+    /// Returns bindings equivalent to those of the queue.
     List<Map<String, Object>> forQueue(String queue) {
         client.get(resourcePath.apply("queues", queue));
         List<Map<String, Object>> mirrored = new ArrayList<>();
@@ -85,7 +88,7 @@ record TailBindingPlanner(AdminClient client, UnaryOperator<String> collectionPa
         return CliJson.list(client.get(path), "items");
     }
 
-    /// How an exchange routes; a delayed one as what it stands for.
+    /// Returns the routing type of an exchange; for a delayed exchange, its `x-delayed-type`.
     private String routingType(String exchange) {
         Object response = client.get(resourcePath.apply("exchanges", exchange));
         String declared = String.valueOf(CliJson.member(response, "type"));

@@ -18,7 +18,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-/// `mainstay tail`: a queue of its own beside those that are there gets copies, so that nothing is taken from anybody.
+/// `mainstay tail`: binds a temporary queue that receives copies, so no other consumer loses a
+/// message.
 @Command(
         name = "tail",
         description =
@@ -81,8 +82,8 @@ final class TailCommand extends MessagingAdminCommand {
         byte[] random = new byte[8];
         new SecureRandom().nextBytes(random);
         String name = "mainstay.tail." + HexFormat.of().formatHex(random);
-        // Ctrl-C ends the program while this goes on: then the queue goes, and nothing more is
-        // said.
+        // On Ctrl-C, this hook deletes the queue while the main thread is still running. The
+        // resulting errors are not printed.
         Thread shutdownHook =
                 new Thread(
                         () -> {
@@ -108,7 +109,7 @@ final class TailCommand extends MessagingAdminCommand {
                 Runtime.getRuntime().removeShutdownHook(shutdownHook);
                 delete(client, name);
             } catch (IllegalStateException alreadyShuttingDown) {
-                // The hook does it.
+                // The hook deletes the queue.
             }
         }
         return ExitCode.OK;
@@ -149,12 +150,12 @@ final class TailCommand extends MessagingAdminCommand {
                 + TextTable.text(CliJson.member(message, "payload"));
     }
 
-    /// What cannot be deleted now expires.
+    /// Best effort: the queue expires if it cannot be deleted now.
     private void delete(AdminClient client, String name) {
         try {
             client.delete(path("queues", name));
         } catch (CliException ignored) {
-            // The node is gone, or the queue is.
+            // The node is unreachable, or the queue is already deleted.
         }
     }
 }

@@ -1,5 +1,5 @@
-/// The commands on queues and what leads to them, one class each; start with
-/// [io.mainstay.cli.messaging.QueueCli].
+/// Commands for queues, exchanges, bindings and the other AMQP resources, one class each. Start
+/// with [io.mainstay.cli.messaging.QueueCli].
 @NullMarked
 package io.mainstay.cli.messaging;
 

@@ -71,7 +71,7 @@ final class ListInstancesCommand extends RegistryAdminCommand {
             try {
                 all.addAll(matchingInstances(client, String.valueOf(CliJson.member(one, "service"))));
             } catch (CliException failure) {
-                // Its last instance may have left meanwhile.
+                // The service's last instance may have deregistered in the meantime.
                 if (failure.exitCode() != ExitCode.NOT_FOUND) {
                     throw failure;
                 }

@@ -5,7 +5,8 @@ import io.mainstay.cli.AdminCommand;
 
 import picocli.CommandLine.Option;
 
-/// A command on one namespace of the registry.
+/// Base class for commands on one registry namespace. Provides the `--namespace` option and builds
+/// admin API paths.
 abstract class RegistryAdminCommand extends AdminCommand {
 
     @Option(
@@ -25,7 +26,7 @@ abstract class RegistryAdminCommand extends AdminCommand {
         return service().isEmpty() ? "" : service(service());
     }
 
-    /// The one that the command is about; empty if there is none.
+    /// Returns the service that the command refers to; empty if there is none.
     protected String service() {
         return "";
     }
@@ -50,7 +51,7 @@ abstract class RegistryAdminCommand extends AdminCommand {
         return instancePath(service, id, "status");
     }
 
-    /// Something below one instance.
+    /// Returns the path of a subresource of an instance.
     final String instancePath(String service, String id, String subresource) {
         return "/registry/instances/"
                 + AdminClient.encodeSegment(service)
@@ -61,7 +62,7 @@ abstract class RegistryAdminCommand extends AdminCommand {
                 + namespaceQuery();
     }
 
-    /// @param service empty for all
+    /// @param service empty for all services
     final String subscribersPath(String service, int limit) {
         return "/registry/subscribers"
                 + namespaceQuery()

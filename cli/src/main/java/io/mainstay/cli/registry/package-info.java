@@ -1,4 +1,4 @@
-/// The commands `mainstay registry ...`, one class each; start with
+/// The `mainstay registry ...` commands, one class each. Start with
 /// [io.mainstay.cli.registry.RegistryCli].
 @NullMarked
 package io.mainstay.cli.registry;

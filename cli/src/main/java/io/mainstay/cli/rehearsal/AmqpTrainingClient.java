@@ -6,7 +6,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Publishes messages over AMQP, has them confirmed, and takes and acknowledges them.
+/// Publishes AMQP messages with publisher confirms, then consumes and acks them.
 public final class AmqpTrainingClient {
 
     private static final int MESSAGES = 4_000;
@@ -33,7 +33,7 @@ public final class AmqpTrainingClient {
         this.connection = connection;
     }
 
-    /// @param port of AMQP, without TLS
+    /// @param port the plaintext AMQP port
     public static void run(int port) throws IOException {
         try (TrainingConnection connection = new TrainingConnection(port)) {
             new AmqpTrainingClient(connection).run();
@@ -167,7 +167,7 @@ public final class AmqpTrainingClient {
         out.write(bytes);
     }
 
-    /// Reads one, and acknowledges what it brings.
+    /// Reads one frame, and acks it if it is a delivery.
     private void readFrame() throws IOException {
         int type = connection.in().readUnsignedByte();
         connection.in().readUnsignedShort();

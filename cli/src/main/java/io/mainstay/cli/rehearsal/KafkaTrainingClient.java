@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// Writes records to a topic as Kafka's clients do, and reads them.
+/// Produces records to a topic over the Kafka protocol, then fetches them.
 public final class KafkaTrainingClient {
 
     private static final int PRODUCE_REQUESTS = 2_000;
@@ -19,8 +19,8 @@ public final class KafkaTrainingClient {
 
     private KafkaTrainingClient() {}
 
-    /// @param port of Kafka's clients
-    /// @param topic that is there
+    /// @param port the Kafka listener's port
+    /// @param topic an existing topic
     public static void run(int port, String topic) throws IOException {
         byte[] batch = batch();
         try (TrainingConnection connection = new TrainingConnection(port)) {
@@ -63,7 +63,7 @@ public final class KafkaTrainingClient {
         out.writeShort(-1);
     }
 
-    /// The first one of the topic, which is the only one asked for.
+    /// Selects partition 0 of the topic, the only one used.
     private static void writePartition(DataOutputStream out, String topic) throws IOException {
         out.writeInt(1);
         out.writeShort(topic.length());
@@ -76,7 +76,7 @@ public final class KafkaTrainingClient {
         byte[] records =
                 TrainingConnection.encode(
                         out -> {
-                            // From the attributes on, which the checksum is of.
+                            // The CRC covers everything from the attributes on.
                             out.writeShort(0);
                             out.writeInt(RECORDS_PER_BATCH - 1);
                             out.writeLong(System.currentTimeMillis());

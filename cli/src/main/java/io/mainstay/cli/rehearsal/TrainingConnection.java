@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/// One connection whose frames begin with their length, as of ZooKeeper and Kafka.
+/// A client connection with length-prefixed frames, as ZooKeeper and Kafka use them.
 final class TrainingConnection implements Closeable {
 
     private static final int READ_TIMEOUT_MS = 60_000;
@@ -53,12 +53,12 @@ final class TrainingConnection implements Closeable {
                         }));
     }
 
-    /// Reads an answer; what it says does not matter.
+    /// Reads and discards one response.
     void skipResponse() throws IOException {
         in.skipNBytes(in.readInt());
     }
 
-    /// A text behind its length in four bytes.
+    /// Writes a string with a four-byte length prefix.
     static void writeString(DataOutputStream out, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         out.writeInt(bytes.length);

@@ -3,7 +3,7 @@ package io.mainstay.cli.rehearsal;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/// Creates, changes and reads znodes.
+/// Creates, updates and reads znodes over the ZooKeeper protocol.
 public final class ZooKeeperTrainingClient {
 
     private static final int ITERATIONS = 2_000;
@@ -15,7 +15,7 @@ public final class ZooKeeperTrainingClient {
 
     private ZooKeeperTrainingClient() {}
 
-    /// @param port of ZooKeeper's clients
+    /// @param port the ZooKeeper listener's port
     public static void run(int port) throws IOException {
         try (TrainingConnection connection = new TrainingConnection(port)) {
             connection.sendRequest(
@@ -34,7 +34,7 @@ public final class ZooKeeperTrainingClient {
                 connection.sendRequest(out -> writeCreate(out, path));
                 connection.sendRequest(out -> writeSetData(out, path));
                 connection.sendRequest(out -> writeGetData(out, path));
-                // One by one, and several at a time.
+                // Exercise both single and pipelined requests.
                 int pipelined = i % PIPELINED_REQUESTS == 0 ? PIPELINED_REQUESTS : 0;
                 for (int more = 0; more < pipelined; more++) {
                     connection.sendRequest(out -> writeSetData(out, path));

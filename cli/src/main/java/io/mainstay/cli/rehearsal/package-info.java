@@ -1,5 +1,6 @@
-/// What clients do with a node, in as few words as their protocols allow: the JVM keeps what it learns of it, and a node that has just started serves them with less work.
-/// Belongs to the build.
+/// Minimal AMQP, Kafka and ZooKeeper clients that generate traffic for the AOT training run. The
+/// JVM caches what it learns, so a freshly started node serves clients with less warm-up. Used only
+/// by the build. Start with `AotTrainingRun`.
 @NullMarked
 package io.mainstay.cli.rehearsal;
 

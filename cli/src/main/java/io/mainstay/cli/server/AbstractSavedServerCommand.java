@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 
-/// A command on the saved servers alone: no node is asked.
+/// Base class for commands that use only the saved servers file and contact no node.
 abstract class AbstractSavedServerCommand implements Callable<Integer> {
 
     @Option(

@@ -1,5 +1,5 @@
-/// The commands `mainstay server ...`, one class each: names for nodes that one works with. Start
-/// with [io.mainstay.cli.SavedServerStore].
+/// The `mainstay server ...` commands, one class each. They manage named connection profiles for
+/// nodes. Start with [io.mainstay.cli.SavedServerStore].
 @NullMarked
 package io.mainstay.cli.server;
 

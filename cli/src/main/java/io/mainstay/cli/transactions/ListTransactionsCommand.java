@@ -97,7 +97,7 @@ final class ListTransactionsCommand extends AdminCommand {
                 : status;
     }
 
-    /// `null` if it is no time.
+    /// Returns `null` if the value is not a timestamp.
     static @Nullable String time(@Nullable Object ms) {
         return ms instanceof Number number ? TimestampFormatter.format(number.longValue()) : null;
     }

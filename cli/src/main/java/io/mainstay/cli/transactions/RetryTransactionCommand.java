@@ -55,7 +55,7 @@ final class RetryTransactionCommand extends AdminCommand {
                 if (failure.exitCode() != ExitCode.CONFLICT && failure.exitCode() != ExitCode.NOT_FOUND) {
                     throw failure;
                 }
-                // It has gone on by itself.
+                // The transaction has made progress in the meantime.
             }
         }
         printResult(Map.of("retried", count), count + " transactions retried");

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// What an operator does to one transaction, and why.
+/// Base class for an operator's intervention in one transaction. Requires a reason.
 abstract class TransactionOperationCommand extends AdminCommand {
 
     @Parameters(index = "0", paramLabel = "GID", description = "Global transaction id.")
@@ -24,8 +24,8 @@ abstract class TransactionOperationCommand extends AdminCommand {
             description = "Reason, recorded with the transaction.")
     private String reason = "";
 
-    /// @param operation the call of the admin API
-    /// @param extraFields fields beside the reason
+    /// @param operation the last segment of the admin API path
+    /// @param extraFields request fields in addition to the reason
     final int operate(AdminClient client, String operation, Map<String, String> extraFields) {
         Map<String, Object> body = new LinkedHashMap<>(extraFields);
         body.put("reason", reason);

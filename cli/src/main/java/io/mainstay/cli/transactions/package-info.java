@@ -1,4 +1,4 @@
-/// `mainstay transaction`: transactions across services, seen and mended. Start with
+/// `mainstay transaction`: inspects and repairs distributed transactions. Start with
 /// [TransactionCli].
 @NullMarked
 package io.mainstay.cli.transactions;

@@ -9,11 +9,12 @@ import picocli.CommandLine.Option;
 
 import java.io.Console;
 
-/// Where a new password comes from: typed, from `MAINSTAY_NEW_PASSWORD`, or made by the node. Never an argument: those stand in the
-/// shell's history, and everybody on the machine can read them.
+/// Obtains a new password from a prompt or from `MAINSTAY_NEW_PASSWORD`; otherwise the node
+/// generates one. A password is never an argument: arguments are stored in the shell history, and
+/// other users of the machine can read them.
 public final class NewPasswordOptions {
 
-    /// The environment's name for it.
+    /// The environment variable that holds the new password.
     public static final String ENV_VARIABLE = "MAINSTAY_NEW_PASSWORD";
 
     @Option(
@@ -21,7 +22,7 @@ public final class NewPasswordOptions {
             description = "Prompts for the new password, instead of generating a random one that is shown once.")
     private boolean prompt;
 
-    /// The password that was chosen, or null for a random one.
+    /// Returns the supplied password, or null if the node should generate one.
     public @Nullable String read(String user) {
         if (!prompt) {
             String given = System.getenv(ENV_VARIABLE);

@@ -43,7 +43,7 @@ final class SetUserNamespacesCommand extends UserAdminCommand {
         if (all == !namespaces.isEmpty()) {
             throw new CliException(ExitCode.USAGE, "specify either namespaces or --all");
         }
-        // Only of a user who is there: a new one needs more than namespaces.
+        // Check that the user exists: the PUT alone would try to create one.
         client.get(userPath(name));
         printResult(
                 client.put(userPath(name), Map.of("namespaces", namespaces)),

@@ -30,7 +30,7 @@ final class SetUserRoleCommand extends UserAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        // Only of a user who is there: a new one needs more than a role.
+        // Check that the user exists: the PUT alone would try to create one.
         client.get(userPath(name));
         printResult(client.put(userPath(name), Map.of("role", role.name())), name + " now has the role " + role);
         return ExitCode.OK;

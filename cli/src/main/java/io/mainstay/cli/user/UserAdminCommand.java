@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// A command on users of a running node.
+/// Base class for commands that manage the users of a running node.
 abstract class UserAdminCommand extends AdminCommand {
 
     static final String USERS_PATH = "/users";
@@ -24,12 +24,13 @@ abstract class UserAdminCommand extends AdminCommand {
         return userPath(name) + "/tokens/" + AdminClient.encodeSegment(label);
     }
 
-    /// The end of a sentence about a user who is bound to namespaces; empty for one who is not.
+    /// Returns a message suffix with the namespaces that a user is restricted to; empty if
+    /// unrestricted.
     static String namespaceSuffix(List<String> namespaces) {
         return namespaces.isEmpty() ? "" : " in " + String.join(", ", namespaces);
     }
 
-    /// Refuses `--quiet` where it would hide a secret that is shown once.
+    /// Rejects `--quiet`, which would hide a secret that is shown only once.
     void rejectQuiet(String secret, String hint) {
         if (isQuiet()) {
             throw new CliException(
@@ -41,7 +42,7 @@ abstract class UserAdminCommand extends AdminCommand {
         }
     }
 
-    /// A line about the secret that the node chose, if it did; empty otherwise.
+    /// Returns an output line with the secret that the node generated; empty if it generated none.
     static String secretLine(@Nullable Object response, String field, String label) {
         Object secret = CliJson.member(response, field);
         return secret == null ? "" : "\n" + label + ", shown this once: " + TextTable.text(secret);

@@ -1,6 +1,6 @@
 package io.mainstay.cli.user;
 
-/// What a user may do.
+/// The values of `--role`. A role determines a user's permissions.
 enum UserRole {
     ADMIN,
     OPERATOR,

@@ -1,4 +1,4 @@
-/// The commands `mainstay user ...`, one class each; start with [io.mainstay.cli.user.UserCli].
+/// The `mainstay user ...` commands, one class each. Start with [io.mainstay.cli.user.UserCli].
 @NullMarked
 package io.mainstay.cli.user;
 

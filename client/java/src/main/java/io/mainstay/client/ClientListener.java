@@ -2,13 +2,14 @@ package io.mainstay.client;
 
 import java.time.Duration;
 
-/// Is told what happens to the connection, on the client's thread of callbacks.
+/// Receives connection events. Called on the client's callback thread.
 public interface ClientListener {
 
-    /// The phase or its reason has changed.
+    /// Called when the connection's phase or its `problem` changes.
     default void onState(ClientState state) {}
 
-    /// The process stood still for about so long. Views were stale until the node answered again; leases that ended meanwhile are
-    /// registered again by themselves.
+    /// Called after this process was paused for about `length`. Views are stale until the node
+    /// responds again. Instances whose leases expired during the pause are registered again
+    /// automatically.
     default void onPause(Duration length) {}
 }

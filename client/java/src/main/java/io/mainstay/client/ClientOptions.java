@@ -10,16 +10,20 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// How a client connects. Immutable; made by [#builder()].
+/// Connection options for a [MainstayClient]. Immutable; create them with [#builder()].
 ///
-/// @param addresses of nodes, `host:port`; the client talks to one of them and goes to the next when it is lost
-/// @param namespace what it registers and subscribes to is in this one
-/// @param clientId names this process over all its connections
-/// @param description for people: "orders 2.3 on host-17"
-/// @param beat time between beats; `lease` the silence that is death; `grace` how long a broken connection may take to come back
-/// @param maxBackOff longest wait between two tries to connect
-/// @param cacheDirectory where the last views are kept over a restart of this process; `null`: nowhere
-/// @param tls `null`: none
+/// @param addresses node addresses as `host:port`; the client connects to one and fails over to the
+///     next
+/// @param namespace the namespace of all registrations and subscriptions
+/// @param clientId identifies this process across reconnects
+/// @param description a label for operators, such as "orders 2.3 on host-17"
+/// @param beat the heartbeat interval
+/// @param lease the time without a heartbeat after which the node considers this process dead
+/// @param grace the time allowed to reconnect after the connection breaks
+/// @param maxBackOff the max delay between connection attempts
+/// @param cacheDirectory stores the latest views across restarts of this process; `null` disables
+///     the cache
+/// @param tls the TLS settings; `null` for plaintext
 public record ClientOptions(
         List<String> addresses,
         String namespace,
@@ -59,7 +63,7 @@ public record ClientOptions(
         return new Builder();
     }
 
-    /// Collects options; those not named have the defaults of the protocol.
+    /// Builds [ClientOptions]. Options that are not set have the protocol's defaults.
     public static final class Builder {
         private List<String> addresses = List.of("localhost:8701");
         private String namespace = "default";
@@ -111,7 +115,9 @@ public record ClientOptions(
             return this;
         }
 
-        /// @param interval 100 ms or more
+        /// Sets the heartbeat interval.
+        ///
+        /// @param interval at least 100 ms
         public Builder beat(Duration interval) {
             heartbeat = interval;
             return this;
@@ -122,7 +128,9 @@ public record ClientOptions(
             return this;
         }
 
-        /// @param time up to a minute
+        /// Sets the time allowed to reconnect after the connection breaks.
+        ///
+        /// @param time at most one minute
         public Builder grace(Duration time) {
             grace = time;
             return this;
@@ -143,7 +151,7 @@ public record ClientOptions(
             return this;
         }
 
-        /// @throws IllegalArgumentException with a sentence if an option cannot be
+        /// @throws IllegalArgumentException if an option is invalid
         public ClientOptions build() {
             return new ClientOptions(
                     addresses,

@@ -1,13 +1,14 @@
 package io.mainstay.client;
 
-/// How the client stands with its nodes.
+/// The state of the client's connection.
 ///
 /// @param phase see [Phase]
-/// @param address the node that is connected or was tried last
-/// @param sinceMs Unix ms since when the phase is
-/// @param connections how often a node said welcome
-/// @param lastPauseMs length of the last pause of this process that was noticed (collector, SIGSTOP, suspended machine); 0: none
-/// @param problem why it is not connected, one sentence; empty if it is
+/// @param address the connected node, or the node of the latest connection attempt
+/// @param sinceMs the start of this phase, in Unix ms
+/// @param connections the number of successful handshakes so far
+/// @param lastPauseMs the length of the last detected process pause (GC, SIGSTOP, machine suspend);
+///     0 if none
+/// @param problem the reason that the client is not connected; empty while it is connected
 public record ClientState(
         Phase phase,
         String address,
@@ -19,9 +20,10 @@ public record ClientState(
     public enum Phase {
         CONNECTING,
         CONNECTED,
-        /// Between two tries.
+        /// Backing off between connection attempts.
         WAITING,
-        /// As `WAITING`, but the node refused this client (credentials, rights, namespace): somebody has to do something.
+        /// Like `WAITING`, but the node rejected this client (credentials, permissions or
+        /// namespace). An operator must fix the cause.
         REFUSED,
         CLOSED
     }

@@ -4,7 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.function.Supplier;
 
-/// Who this client is. Asked at each connection, so that a token that is renewed is used.
+/// The client's credentials. They are read on every connection attempt, so a renewed token is
+/// picked up.
 public final class Credentials {
 
     public static final Credentials NONE = new Credentials(() -> "");
@@ -27,7 +28,7 @@ public final class Credentials {
         return new Credentials(() -> "Bearer " + token.get());
     }
 
-    /// Value of the metadata `authorization`; empty: none.
+    /// Returns the value of the `authorization` header, or an empty string for no credentials.
     public String header() {
         return header.get();
     }

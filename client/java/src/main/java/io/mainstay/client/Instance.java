@@ -6,18 +6,21 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// One instance of a service. Immutable; equal on every member.
+/// One instance of a service. Immutable; `equals` compares all components.
 ///
-/// @param service lower case; names of services are compared without case
+/// @param service the service name in lower case; service names are case-insensitive
 /// @param instanceId unique within the service
-/// @param host host name; `ip` address in text
-/// @param port plain port, `securePort` TLS port; 0: none
+/// @param host the host name
+/// @param ip the IP address as a string
+/// @param port the plaintext port; 0 if none
+/// @param securePort the TLS port; 0 if none
 /// @param zone empty if unknown
-/// @param weight share of traffic, 0 to 10,000; 100 is usual
-/// @param labels selectable properties
-/// @param metadata free text of the owner
-/// @param status of a registration: what the owner says; of a view: what holds, an operator's word included
-/// @param revision raft offset of its last change; 0 in a registration
+/// @param weight the relative share of traffic, 0 to 10,000; the default is 100
+/// @param labels properties that a [Selector] can match
+/// @param metadata free-form properties set by the instance
+/// @param status in a registration, the status that the instance reports; in a view, the effective
+///     status, including an operator's override
+/// @param revision the raft offset of the last change; 0 in a registration
 public record Instance(
         String service,
         String instanceId,
@@ -35,7 +38,7 @@ public record Instance(
     public static final int USUAL_WEIGHT = 100;
     public static final int MAX_WEIGHT = 10_000;
 
-    /// @throws IllegalArgumentException with a sentence if a member cannot be
+    /// @throws IllegalArgumentException if a component is invalid
     public Instance {
         if (service.isBlank() || instanceId.isBlank() || host.isBlank()) {
             throw new IllegalArgumentException(
@@ -79,7 +82,7 @@ public record Instance(
                 revision);
     }
 
-    /// The port to call: the TLS port if there is one.
+    /// Returns the port to call: the TLS port if there is one, otherwise the plaintext port.
     public int callPort() {
         return securePort > 0 ? securePort : port;
     }
@@ -88,7 +91,7 @@ public record Instance(
         return securePort > 0;
     }
 
-    /// Collects what an instance may say beside the necessary.
+    /// Sets the optional properties of an instance.
     public static final class Builder {
         private final String service;
         private final String instanceId;
@@ -155,7 +158,7 @@ public record Instance(
             return this;
         }
 
-        /// @throws IllegalArgumentException with a sentence if a member cannot be
+        /// @throws IllegalArgumentException if a component is invalid
         public Instance build() {
             return new Instance(
                     service,

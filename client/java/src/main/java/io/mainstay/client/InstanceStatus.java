@@ -1,6 +1,6 @@
 package io.mainstay.client;
 
-/// What an instance says of itself, or an operator says of it.
+/// The status of an instance, as reported by the instance or overridden by an operator.
 public enum InstanceStatus {
     /// Ready for traffic.
     UP,
@@ -8,7 +8,7 @@ public enum InstanceStatus {
     DOWN,
     /// Not yet ready.
     STARTING,
-    /// Taken out of traffic on purpose.
+    /// Deliberately removed from traffic.
     OUT_OF_SERVICE,
     UNKNOWN
 }

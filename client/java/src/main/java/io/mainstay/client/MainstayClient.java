@@ -15,10 +15,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// A process's connection to the registry: registers instances and is told of services. One for each process is enough. Thread-safe.
+/// A connection to the service registry: registers instances and subscribes to services. One client
+/// per process is enough. Thread-safe.
 ///
-/// It connects in the background and never blocks or fails because no node answers: registrations wait, views stay and say that they are
-/// stale. All its threads are daemons.
+/// The client connects in the background. While no node is reachable it neither blocks nor fails:
+/// registrations stay pending, and views keep their last contents and are marked stale. All its
+/// threads are daemon threads.
 ///
 /// ```java
 /// try (var client = MainstayClient.connect(ClientOptions.builder().addresses("localhost:8701").build())) {
@@ -49,7 +51,7 @@ public final class MainstayClient implements AutoCloseable {
         link.start();
     }
 
-    /// Returns at once and connects in the background.
+    /// Creates a client. Returns immediately and connects in the background.
     public static MainstayClient connect(ClientOptions options) {
         return new MainstayClient(options);
     }
@@ -59,7 +61,8 @@ public final class MainstayClient implements AutoCloseable {
         return link.register(instance);
     }
 
-    /// Begins to be told of a service. Of more than 1,000 services at a time nothing is known (an error in the log says so).
+    /// Subscribes to changes of a service. At most 1,000 services can be subscribed to at a time;
+    /// beyond that, the client logs an error and the view stays unknown.
     public Subscription subscribe(String service) {
         return subscribe(service, Selector.ALL);
     }
@@ -68,13 +71,13 @@ public final class MainstayClient implements AutoCloseable {
         return link.subscribe(service, selector);
     }
 
-    /// Names of all services of the namespace that have instances, in lower case; fails with [RefusedException] while no node is
-    /// connected.
+    /// Lists the lower-case names of all services in the namespace that have instances. The future
+    /// fails with [RefusedException] while no node is connected.
     public CompletableFuture<List<String>> services() {
         return closed.get() ? closedFailure() : link.services();
     }
 
-    /// Views of everything that is subscribed to.
+    /// Returns the views of all subscribed services.
     public List<ServiceView> views() {
         return link.views();
     }
@@ -83,8 +86,8 @@ public final class MainstayClient implements AutoCloseable {
         return link.state();
     }
 
-    /// Takes everything that is registered out of traffic; the end of the client then cancels it at once. Fails while no node is
-    /// connected.
+    /// Removes all of this client's instances from traffic. Closing the client afterwards
+    /// deregisters them immediately. The future fails while no node is connected.
     public CompletableFuture<Void> drain() {
         return closed.get() ? closedFailure() : link.drain();
     }
@@ -93,8 +96,9 @@ public final class MainstayClient implements AutoCloseable {
         return CompletableFuture.failedFuture(new RefusedException("The client is closed."));
     }
 
-    /// Drains, says goodbye and ends; takes 6 s at the most: 2 s for each step, and 1 s for a listener that runs. From a
-    /// continuation of one of its futures it returns at once and ends in the background. Idempotent.
+    /// Drains, closes the stream gracefully and stops the client's threads. Takes at most 6 s: 2 s
+    /// for each step, and 1 s for a running listener. When called from a continuation of one of the
+    /// client's futures, it returns immediately and closes in the background. Idempotent.
     @Override
     public void close() {
         if (closed.getAndSet(true)) {

@@ -2,7 +2,7 @@ package io.mainstay.client;
 
 import java.io.Serial;
 
-/// A node does not take it as it is. The message is the node's sentence.
+/// Signals a rejected request. If a node rejected it, the message is the node's error message.
 public final class RefusedException extends RuntimeException {
     @Serial private static final long serialVersionUID = 1L;
 

@@ -2,34 +2,35 @@ package io.mainstay.client;
 
 import java.util.concurrent.CompletableFuture;
 
-/// An instance that this client keeps registered for as long as it lives: over lost connections, restarts of the node and lost
-/// leases. Thread-safe.
+/// An instance that the client keeps registered until it is cancelled or the client is closed. The
+/// registration survives lost connections, node restarts and expired leases. Thread-safe.
 public interface Registration extends AutoCloseable {
 
-    /// What is wanted to be registered.
+    /// Returns the desired state of the instance, which a node may not have acknowledged yet.
     Instance instance();
 
-    /// Registers it otherwise.
+    /// Replaces the registered instance.
     ///
-    /// @param other with the same service and instance id
-    /// @return as [#acknowledged()] afterwards
+    /// @param other must have the same service and instance id
+    /// @return a future that completes like [#acknowledged()] for this update
     CompletableFuture<Void> update(Instance other);
 
     default CompletableFuture<Void> status(InstanceStatus status) {
         return update(instance().withStatus(status));
     }
 
-    /// Done when a node said that what is wanted now is durable and visible; fails with [RefusedException] if it cannot be taken.
-    /// While no node answers it waits.
+    /// Completes when a node confirms that the current desired state is durable and visible. Fails
+    /// with [RefusedException] if the registration is rejected. Stays pending while no node is
+    /// reachable.
     CompletableFuture<Void> acknowledged();
 
-    /// Whether a node has it as it is wanted, by what is known now.
+    /// Whether a node has the desired state, as far as the client currently knows.
     boolean registered();
 
-    /// Takes it out of the registry; done when a node said so.
+    /// Deregisters the instance. Completes when a node confirms it.
     CompletableFuture<Void> cancel();
 
-    /// Cancels and does not wait. Idempotent.
+    /// Cancels the registration without waiting for confirmation. Idempotent.
     @Override
     void close();
 }

@@ -5,16 +5,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.Set;
 
-/// Which instances of a service are wanted: those in one of `zones` (none named: in any) that have every label. Where an instance has no
-/// label of a name, its metadata of that name counts: Eureka's clients have nothing else.
+/// Filters the instances of a service. An instance matches if it is in one of `zones` (any zone if
+/// empty) and has all `labels`. If an instance has no label of a given name, its metadata entry of
+/// that name is used, because Eureka clients only have metadata.
 public record Selector(Set<String> zones, Map<String, String> labels) {
 
-    /// A node takes no more.
+    /// Limits enforced by the node.
     private static final int MAX_NAMES = 100;
 
     private static final long MAX_BYTES = 4 << 10;
 
-    /// Every instance.
+    /// Matches every instance.
     public static final Selector ALL = new Selector(Set.of(), Map.of());
 
     public Selector {

@@ -2,22 +2,24 @@ package io.mainstay.client;
 
 import java.util.List;
 
-/// The instances of one service at one revision, as this client knows them. Immutable.
+/// The client's snapshot of one service's instances at one revision. Immutable.
 ///
-/// @param service lower case
-/// @param revision of the node that told it; 0 if nothing was told yet. Never goes back while the client talks to one cluster
-/// @param instances in order of instance id, whatever their status
-/// @param freshness how far it can be trusted
-/// @param asOfMs Unix ms when a node last said that it holds; 0 if never
+/// @param service the service name in lower case
+/// @param revision the revision reported by the node; 0 before the first update. Never decreases
+///     while the client stays with one cluster
+/// @param instances all instances regardless of status, sorted by instance id
+/// @param freshness whether the view is up to date
+/// @param asOfMs the time at which a node last confirmed the view, in Unix ms; 0 if never
 public record ServiceView(
         String service, long revision, List<Instance> instances, Freshness freshness, long asOfMs) {
 
     public enum Freshness {
-        /// Nothing is known yet.
+        /// No data has been received yet.
         UNKNOWN,
-        /// From a node or from the cache file, and no node answers now: the truth may be another by now.
+        /// Received from a node or loaded from the cache file, but no node is responding now. The
+        /// view may be out of date.
         STALE,
-        /// A node is connected and tells of each change.
+        /// A node is connected and pushes every change.
         LIVE
     }
 
@@ -25,7 +27,7 @@ public record ServiceView(
         instances = List.copyOf(instances);
     }
 
-    /// Instances that want traffic.
+    /// Returns the instances whose status is `UP`.
     public List<Instance> up() {
         return instances.stream().filter(one -> one.status() == InstanceStatus.UP).toList();
     }
@@ -34,7 +36,8 @@ public record ServiceView(
         return freshness == Freshness.LIVE;
     }
 
-    /// Whether anything is known: an empty list of an unknown view does not mean that there is no instance.
+    /// Whether the view has any data. If not, an empty list does not mean that the service has no
+    /// instances.
     public boolean known() {
         return freshness != Freshness.UNKNOWN;
     }

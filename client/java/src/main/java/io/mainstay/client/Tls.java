@@ -4,7 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 
-/// Encryption of the connection.
+/// TLS settings for the connection.
 ///
-/// @param trusted PEM file with the certificates that a node's certificate must come from; `null`: those of the JVM
+/// @param trusted a PEM file with the trusted CA certificates; `null` for the JVM's default trust
+///     store
 public record Tls(@Nullable Path trusted) {}

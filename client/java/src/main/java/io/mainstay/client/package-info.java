@@ -1,6 +1,8 @@
-/// The Java client of Mainstay's registry: registers instances, and keeps views of services that are pushed to it.
+/// The Java client for Mainstay's service registry. It registers instances and keeps local views of
+/// services, which the node updates by push.
 ///
-/// Begin with [io.mainstay.client.MainstayClient]. What is in `internal` may change at any time.
+/// Start with [io.mainstay.client.MainstayClient]. The `internal` package is not public API and may
+/// change at any time.
 @NullMarked
 package io.mainstay.client;
 

@@ -2,20 +2,23 @@ package io.mainstay.spring;
 
 import io.mainstay.client.InstanceStatus;
 
-/// What the application's own health checks say. Each line of Spring Boot has its own classes for it.
+/// The result of the application's own health checks. Spring Boot 3 and 4 each have their own
+/// implementation.
 @FunctionalInterface
 public interface ApplicationHealth {
 
-    /// May block, for as long as the checks do.
+    /// Runs the health checks and blocks until they finish.
     InstanceStatus look();
 
-    /// @param status of the actuator: `UP`, `DOWN`, `OUT_OF_SERVICE` or whatever the application calls it
+    /// Maps an actuator status to an instance status.
+    ///
+    /// @param status `UP`, `DOWN`, `OUT_OF_SERVICE` or a custom status of the application
     static InstanceStatus of(String status) {
         return switch (status) {
             case "UP" -> InstanceStatus.UP;
             case "DOWN" -> InstanceStatus.DOWN;
             case "OUT_OF_SERVICE" -> InstanceStatus.OUT_OF_SERVICE;
-            // Nothing is checked that knows better, so it wants traffic as if nothing were checked.
+            // No check has a definite result, so accept traffic as if there were no checks.
             case "UNKNOWN" -> InstanceStatus.UP;
             default -> InstanceStatus.DOWN;
         };

@@ -8,11 +8,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Daemon threads for what is looked at from time to time. A look that throws is logged and comes again.
+/// Runs periodic tasks on daemon threads. If a task throws, the exception is logged and the task
+/// stays scheduled.
 final class BackgroundScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundScheduler.class);
 
-    /// A slow health check does not hold up the others.
+    /// Several threads, so that a slow health check does not delay other tasks.
     private static final int THREADS = 3;
 
     private final ScheduledThreadPoolExecutor executor =
@@ -32,7 +33,7 @@ final class BackgroundScheduler implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /// Nothing happens once this is closed.
+    /// Does nothing after the scheduler is closed.
     void submit(String description, Runnable action) {
         try {
             executor.execute(() -> runLogged(description, action));

@@ -15,28 +15,28 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.http.HttpTimeoutException;
 
-/// Tells the balancer what came of each call, so that an instance that fails gets no more of them for a while.
+/// Reports the outcome of each call to the load balancer, so that it can eject failing instances.
 ///
-/// | outcome | means |
+/// | outcome | reported as |
 /// |---|---|
-/// | no connection, or it broke | nobody there |
-/// | too late, or a status from 500 | it answered badly |
-/// | any other status | it is well |
-/// | any other exception | nothing: the caller may have made it |
+/// | connection failed or broke | connection failure |
+/// | timeout, or status 500 and above | bad response |
+/// | any other status | success |
+/// | any other exception | nothing, because the caller may be at fault |
 final class CallOutcomeReporter implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
     private static final int SERVER_ERROR = 500;
 
-    /// Causes that are looked through; a chain may be a circle.
+    /// The max depth to inspect, because a cause chain may be cyclic.
     private static final int MAX_CAUSES = 16;
 
     @Override
     public void onStart(Request<Object> request) {
-        // Nothing is chosen yet.
+        // No instance has been chosen yet.
     }
 
     @Override
     public void onStartRequest(Request<Object> request, Response<ServiceInstance> response) {
-        // The pick counts as in flight since it was chosen.
+        // The call has counted as in flight since the instance was picked.
     }
 
     @Override
@@ -68,7 +68,7 @@ final class CallOutcomeReporter implements LoadBalancerLifecycle<Object, Object,
         }
     }
 
-    /// @return `null` if it says nothing about the instance
+    /// @return `null` if the exception does not implicate the instance
     static @Nullable Failure classifyFailure(@Nullable Throwable thrown) {
         Throwable cause = thrown;
         for (int i = 0; cause != null && i < MAX_CAUSES; i++) {

@@ -7,11 +7,12 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The connection to the registry, for health and info.
+/// The state of the registry connection, for the health and info endpoints.
 ///
-/// A registry that is away is no reason to take an application for sick: what it knows of others stays, and a
-/// platform that restarts everything because one node restarts makes it worse. So this is `UNKNOWN`, and `DOWN` only
-/// if a node refuses the application, which somebody has to repair.
+/// An unreachable registry does not make the application unhealthy: it keeps its cached views, and
+/// a platform that restarted every application whenever a node restarts would make the outage
+/// worse. The status is therefore `UNKNOWN` in that case. It is `DOWN` only if a node rejects the
+/// application, which an operator must fix.
 ///
 /// @param status `UP`, `UNKNOWN` or `DOWN`
 public record ConnectionReport(String status, Map<String, Object> details) {

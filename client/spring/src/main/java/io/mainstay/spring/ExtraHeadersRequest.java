@@ -6,7 +6,8 @@ import org.springframework.http.client.support.HttpRequestWrapper;
 
 import java.util.Map;
 
-/// A request with further headers. Those of the request itself stay as they are, since another attempt may still use them.
+/// Wraps a request to add headers. The original request's headers are not modified, because another
+/// attempt may still use them.
 final class ExtraHeadersRequest extends HttpRequestWrapper {
 
     private final HttpHeaders headers = new HttpHeaders();

@@ -10,7 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
-/// What a route has for times when its service has no answer.
+/// A route's fallback as an HTTP response, returned when the call to the service fails.
 final class FallbackHttpResponse implements ClientHttpResponse {
 
     private final CallPolicy.Fallback fallback;
@@ -47,6 +47,6 @@ final class FallbackHttpResponse implements ClientHttpResponse {
 
     @Override
     public void close() {
-        // Nothing is open.
+        // Nothing to close.
     }
 }

@@ -2,12 +2,13 @@ package io.mainstay.spring;
 
 import java.util.concurrent.locks.Lock;
 
-/// A lock across processes, with a token.
+/// A distributed lock with a fencing token.
 public interface FencedLock extends Lock {
 
-    /// Grows with each time that the lock is given to somebody. What the lock guards should refuse a token below one that it has seen: a process that stood still may
-    /// believe that it has a lock which others have.
+    /// Returns the fencing token, which increases each time the lock is granted. The protected
+    /// resource should reject a token lower than one it has seen, because a paused process may
+    /// believe that it still holds the lock.
     ///
-    /// @throws IllegalMonitorStateException if the calling thread does not hold it
+    /// @throws IllegalMonitorStateException if the calling thread does not hold the lock
     long token();
 }

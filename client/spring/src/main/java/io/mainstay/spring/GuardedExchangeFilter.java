@@ -22,16 +22,17 @@ import reactor.core.publisher.Mono;
 
 import java.time.Duration;
 
-/// Calls by name of `WebClient`, and of interface clients on top of it, under the policy of the gateway's route to that service. Each attempt chooses an instance anew; one
-/// that is too late is cancelled. Blocks nobody.
+/// Applies the policy of a service's gateway route to load-balanced `WebClient` calls, including
+/// interface clients built on it. Each attempt picks an instance again, and is cancelled if it
+/// times out. Non-blocking.
 final class GuardedExchangeFilter implements ExchangeFilterFunction {
 
     private final ExchangeFilterFunction balancer;
     private final GuardedCalls calls;
 
-    /// What came of one attempt.
+    /// The outcome of one attempt.
     ///
-    /// @param pauseMs until the next one, or [GuardedCall#NO_MORE]
+    /// @param pauseMs the backoff before the next attempt, or [GuardedCall#NO_MORE]
     private record AttemptOutcome(
             @Nullable ClientResponse response, @Nullable Throwable failure, long pauseMs) {}
 
@@ -40,7 +41,8 @@ final class GuardedExchangeFilter implements ExchangeFilterFunction {
         this.calls = calls;
     }
 
-    /// The same function, guarded. It stays of its class, since applications ask for that.
+    /// Wraps the filter function in a proxy of the same class, because applications inject it by
+    /// that class.
     static Object guard(LoadBalancedExchangeFilterFunction balancer, GuardedCalls calls) {
         GuardedExchangeFilter guarded = new GuardedExchangeFilter(balancer, calls);
         ProxyFactory proxy = new ProxyFactory(balancer);
@@ -157,7 +159,8 @@ final class GuardedExchangeFilter implements ExchangeFilterFunction {
         return response == null ? Mono.empty() : response.releaseBody();
     }
 
-    /// Below the balancer, so that it hears of an instance that is too slow.
+    /// Applies the timeout inside the load balancer's filter, so that the balancer learns of slow
+    /// instances.
     private static ExchangeFunction withTimeout(long maxMs, String service, ExchangeFunction next) {
         return maxMs == 0
                 ? next

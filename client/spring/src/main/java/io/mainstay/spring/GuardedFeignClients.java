@@ -22,10 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Feign clients that call by name follow the policy of the gateway's route to that service, its time-outs, too; those with an address stay as they are. Each attempt
-/// chooses an instance anew.
+/// Applies the policy of a service's gateway route, including its timeouts, to load-balanced Feign
+/// clients. Clients with a fixed URL are unchanged. Each attempt picks an instance again.
 ///
-/// Public, since Feign calls it by reflection.
+/// Public only because Feign calls it by reflection.
 public final class GuardedFeignClients implements Capability, Ordered {
 
     private final GuardedCalls calls;
@@ -34,7 +34,8 @@ public final class GuardedFeignClients implements Capability, Ordered {
         this.calls = calls;
     }
 
-    /// Next to the balancer: what measures or traces calls sees one, however many attempts it takes.
+    /// Wraps the load balancer directly, so that metrics and tracing see one call regardless of the
+    /// number of attempts.
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
@@ -92,7 +93,7 @@ public final class GuardedFeignClients implements Capability, Ordered {
                 options.isFollowRedirects());
     }
 
-    /// Of two bounds, 0 being none.
+    /// Returns the shorter of two timeouts, where 0 means no timeout.
     private static long minTimeout(long one, long other) {
         return one == 0 || other == 0 ? Math.max(one, other) : Math.min(one, other);
     }

@@ -16,7 +16,8 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Calls by name of `RestTemplate`, `RestClient` and interface clients, under the policy of the gateway's route to that service. Each attempt chooses an instance anew.
+/// Applies the policy of a service's gateway route to load-balanced calls of `RestTemplate`,
+/// `RestClient` and interface clients. Each attempt picks an instance again.
 final class GuardedLoadBalancerClient implements LoadBalancerClient {
 
     private static final int HTTP_OK = 200;
@@ -34,7 +35,8 @@ final class GuardedLoadBalancerClient implements LoadBalancerClient {
         return guarded(serviceId, request, () -> balancer.execute(serviceId, request));
     }
 
-    /// Spring's own retries choose the instance themselves. It is that of the first attempt here.
+    /// Used by Spring's own retries, which choose the instance. Only the first attempt goes to that
+    /// instance.
     @Override
     public <T> T execute(String serviceId, ServiceInstance instance, LoadBalancerRequest<T> request)
             throws IOException {
@@ -71,7 +73,7 @@ final class GuardedLoadBalancerClient implements LoadBalancerClient {
         }
     }
 
-    /// Requests of HTTP have answers of HTTP.
+    /// The cast is safe: an HTTP request has an HTTP response.
     @SuppressWarnings("unchecked")
     private static <T> T fallbackResponse(CallPolicy.Fallback fallback) {
         return (T) new FallbackHttpResponse(fallback);

@@ -8,9 +8,10 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Tells Spring Cloud that what it may have kept is out of date, with the event that its parts (the gateway's route locator,
-/// for example) know from other registries. Changes that come while listeners are still busy become one event. A change may come
-/// before all listeners of an application that starts are there, so there is an event after its start in any case.
+/// Publishes Spring Cloud's `HeartbeatEvent` when the registry changes, as other registries do, so
+/// that components such as the gateway's route locator refresh their caches. Changes that arrive
+/// while listeners are busy are merged into one event. One event is always published after startup,
+/// because a change may arrive before all listeners are registered.
 final class HeartbeatEventPublisher implements Runnable, ApplicationListener<ContextRefreshedEvent> {
     private final ApplicationContext context;
     private final BackgroundScheduler background;
@@ -22,7 +23,8 @@ final class HeartbeatEventPublisher implements Runnable, ApplicationListener<Con
         this.background = background;
     }
 
-    /// Returns at once: listeners may ask for instances, and so wait for the very thread that tells of changes.
+    /// Returns immediately, because listeners may look up instances and would then wait for the
+    /// thread that reports changes.
     @Override
     public void run() {
         if (pending.compareAndSet(false, true)) {

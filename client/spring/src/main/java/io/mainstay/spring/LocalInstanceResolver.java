@@ -8,7 +8,8 @@ import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/// Finds out what this application has to say of itself: properties first, then what Spring knows.
+/// Builds this application's [Instance] from the `mainstay.discovery` properties, with defaults
+/// from Spring's environment.
 final class LocalInstanceResolver {
     private final MainstayDiscoveryProperties properties;
     private final Environment environment;
@@ -21,7 +22,7 @@ final class LocalInstanceResolver {
         this.network = network;
     }
 
-    /// @throws IllegalStateException with a sentence if it has no name
+    /// @throws IllegalStateException if no service name is configured
     Instance describe(InstanceStatus status) {
         String service = service();
         InetUtils.HostInfo found = network.findFirstNonLoopbackHostInfo();
@@ -49,7 +50,7 @@ final class LocalInstanceResolver {
                         .weight(properties.getWeight())
                         .labels(properties.getLabels());
         if (!properties.getZone().isEmpty()) {
-            // Eureka's clients look for it here.
+            // Eureka clients read the zone from the metadata.
             instance.metadata("zone", properties.getZone());
         }
         String machine = MachineIdentity.name(properties.getMachine());
@@ -81,7 +82,8 @@ final class LocalInstanceResolver {
                         || StringUtils.hasText(environment.getProperty("server.ssl.bundle")));
     }
 
-    /// The web server's initializer puts it into the environment; 0 if there is none.
+    /// Reads a port that the web server's initializer puts into the environment; 0 if there is
+    /// none.
     private int port(String property) {
         return environment.getProperty(property, Integer.class, 0);
     }

@@ -4,19 +4,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Names the machine that the application runs on, so that a node can tell the death of a machine from a fault of the network. Linux has an identifier for
-/// each start of its kernel, which all containers of a machine share.
+/// Identifies the machine that the application runs on, so that a node can distinguish a machine
+/// failure from a network fault. The default is the Linux boot id, which all containers on a
+/// machine share.
 final class MachineIdentity {
 
-    /// Where a node looks for it.
+    /// The metadata key that the node reads.
     static final String KEY = "mainstay.machine";
 
     private static final Path BOOT_ID_FILE = Path.of("/proc/sys/kernel/random/boot_id");
 
     private MachineIdentity() {}
 
-    /// @param configured by the application's configuration
-    /// @return empty if there is no name; the node then goes by the address that beats come from
+    /// @param configured the name from the application's configuration; may be blank
+    /// @return empty if there is no name; the node then uses the source address of the heartbeats
     static String name(String configured) {
         return configured.isBlank() ? readBootId(BOOT_ID_FILE) : configured;
     }

@@ -14,12 +14,13 @@ import org.springframework.context.event.EventListener;
 
 import java.time.Duration;
 
-/// Registers the application when its web server listens, says `UP` when the application is ready, follows its readiness
-/// and its health, and at the end takes it out of traffic and out of the registry before the web server stops.
+/// Registers the application once its web server is listening, reports `UP` once it is ready, and
+/// then follows its readiness and health. On shutdown it drains and deregisters the instance before
+/// the web server stops.
 ///
 /// ```
 ///  web server listens -> registered, STARTING -> ready: UP <-> DOWN or OUT_OF_SERVICE
-///  shutdown: OUT_OF_SERVICE -> drain wait -> cancelled -> (web server stops)
+///  shutdown: OUT_OF_SERVICE -> drain wait -> deregistered -> (web server stops)
 /// ```
 public final class MainstayAutoRegistration implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(MainstayAutoRegistration.class);
@@ -32,13 +33,13 @@ public final class MainstayAutoRegistration implements SmartLifecycle {
     private boolean running;
     private boolean draining;
 
-    /// What [AvailabilityChangeEvent] said last.
+    /// The readiness from the last [AvailabilityChangeEvent].
     private boolean ready;
 
-    /// What [ApplicationHealth] said last.
+    /// The last result of [ApplicationHealth].
     private InstanceStatus healthStatus = InstanceStatus.UP;
 
-    /// @param health `null`: nothing is checked
+    /// @param health `null` disables health checks
     MainstayAutoRegistration(
             MainstayServiceRegistry registry,
             MainstayRegistration registration,
@@ -52,7 +53,7 @@ public final class MainstayAutoRegistration implements SmartLifecycle {
         this.health = health;
     }
 
-    /// After everything else, and so the first to stop: the web server's phases are below.
+    /// Starts last and therefore stops first; the web server's phases are lower.
     @Override
     public int getPhase() {
         return SmartLifecycle.DEFAULT_PHASE;
@@ -87,7 +88,8 @@ public final class MainstayAutoRegistration implements SmartLifecycle {
             draining = true;
         }
         if (registry.drain()) {
-            // For calls of clients that were told a moment ago, and for those that poll.
+            // Allow for calls from clients that were only just notified, and from clients that
+            // poll.
             sleep(properties.getDrainWait());
         }
         registry.deregister(registration);
@@ -107,9 +109,10 @@ public final class MainstayAutoRegistration implements SmartLifecycle {
         reportStatus();
     }
 
-    /// Looks at the health of the application. Not while the registry is away: its own absence is part of that health.
+    /// Checks the application's health and reports it. Skipped while the registry is unreachable,
+    /// because the registry connection is itself part of that health.
     ///
-    /// @param connected whether a node would hear of a change
+    /// @param connected whether the client is connected to a node
     void checkHealth(boolean connected) {
         ApplicationHealth checks = health;
         if (checks == null || !connected || !isRunning()) {

@@ -28,7 +28,8 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
-/// Calls by name under the policies of the gateway's routes: `mainstay.calls.node=http://localhost:8700` turns it on.
+/// Applies the policies of gateway routes to load-balanced calls. Enable it with
+/// `mainstay.calls.node=http://localhost:8700`.
 @AutoConfiguration(
         beforeName = "org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration")
 @ConditionalOnClass({LoadBalancerClient.class, ClientHttpResponse.class})
@@ -45,7 +46,8 @@ public class MainstayCallsAutoConfiguration {
                 Duration.ofMillis(Math.max(100, properties.getRefresh().toMillis())));
     }
 
-    /// @param decorator carries over what hangs on the caller's thread, where there is one
+    /// @param decorator propagates the caller's thread-local context, if the application defines
+    ///     one
     @Bean
     GuardedCalls mainstayGuardedCalls(
             CallPolicies policies,
@@ -54,7 +56,7 @@ public class MainstayCallsAutoConfiguration {
         if (!properties.isOwnThreads()) {
             return new GuardedCalls(policies::of);
         }
-        // No bean: with one Spring Boot would make no executor for the application.
+        // Not a bean, because Spring Boot would then not create the application's default executor.
         Executor threads = Executors.newCachedThreadPool(MainstayCallsAutoConfiguration::newDaemonThread);
         TaskDecorator taskDecorator = decorator.getIfUnique(() -> task -> task);
         return new GuardedCalls(policies::of, task -> threads.execute(taskDecorator.decorate(task)));
@@ -66,7 +68,7 @@ public class MainstayCallsAutoConfiguration {
         return thread;
     }
 
-    /// Static and lazy: other beans must not be made before their time for it.
+    /// Static and lazy, so that this post-processor does not cause other beans to be created early.
     @Bean
     static BeanPostProcessor mainstayGuardedLoadBalancer(ObjectProvider<GuardedCalls> calls) {
         return new BeanPostProcessor() {
@@ -79,7 +81,8 @@ public class MainstayCallsAutoConfiguration {
         };
     }
 
-    /// `RestTemplate`, `RestClient` and interface clients tell the service what an attempt has to say.
+    /// Adds the deadline and attempt headers to requests of `RestTemplate`, `RestClient` and
+    /// interface clients.
     @Bean
     LoadBalancerRequestTransformer mainstayCallHeaders() {
         return (request, instance) -> {

@@ -4,17 +4,20 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 
 import java.time.Duration;
 
-/// Policies for calls by name.
+/// Settings for applying gateway route policies to load-balanced calls.
 @ConfigurationProperties("mainstay.calls")
 public class MainstayCallsProperties {
 
-    /// Address of a node's admin API, where the gateway's policies for calls are read: http://localhost:8700. None by default: calls are made as they are.
+    /// Address of the node's admin API from which call policies are fetched, such as
+    /// http://localhost:8700. Unset by default, so no policies are applied.
     private String node = "";
 
-    /// How often policies are read again.
+    /// Interval at which call policies are refreshed.
     private Duration refresh = Duration.ofSeconds(5);
 
-    /// Whether calls that block run on threads of their own, so that one that hangs is left when its route's time is over. As many for each service as its Bulkhead has places.
+    /// Whether blocking calls run on separate threads, so that a hung call is abandoned when its
+    /// route's timeout elapses. Each service uses at most as many threads as its Bulkhead has
+    /// permits.
     private boolean ownThreads;
 
     public String getNode() {

@@ -11,14 +11,14 @@ import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/// The one connection of the application to the registry.
+/// Creates the application's single connection to the registry.
 @AutoConfiguration
 @ConditionalOnDiscoveryEnabled
 @ConditionalOnProperty(name = "mainstay.discovery.enabled", matchIfMissing = true)
 @EnableConfigurationProperties({MainstayClientProperties.class, MainstayDiscoveryProperties.class})
 public class MainstayClientAutoConfiguration {
 
-    /// An application may have options of its own.
+    /// An application can override the options with its own bean.
     @Bean
     @ConditionalOnMissingBean
     ClientOptions mainstayClientOptions(

@@ -11,49 +11,51 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// How the application reaches its nodes.
+/// Settings for the connection to the nodes.
 @ConfigurationProperties("mainstay.client")
 public class MainstayClientProperties {
 
-    /// Nodes, as host:port. The client talks to one of them and goes to the next when it is lost.
+    /// Node addresses, as host:port. The client connects to one and fails over to the next.
     private List<String> addresses = List.of("localhost:8701");
 
-    /// Namespace of everything that is registered and looked up.
+    /// Namespace of all registrations and lookups.
     private String namespace = "default";
 
-    /// User name; goes with the password.
+    /// User name. Requires a password.
     private @Nullable String username;
 
     /// Password of the user.
     private @Nullable String password;
 
-    /// Token, instead of user and password.
+    /// Bearer token, as an alternative to user name and password.
     private @Nullable String token;
 
-    /// Time between beats, 100 ms or more.
+    /// Heartbeat interval, at least 100 ms.
     private Duration beat = Duration.ofSeconds(1);
 
-    /// Silence after which the node takes this process for dead.
+    /// Time without a heartbeat after which the node considers this process dead.
     private Duration lease = Duration.ofSeconds(5);
 
-    /// How long a broken connection may take to come back before this process is taken for dead, up to 1 minute.
+    /// Time allowed to reconnect after the connection breaks, before the node considers this
+    /// process dead. At most 1 minute.
     private Duration grace = Duration.ofSeconds(2);
 
-    /// Longest wait between two tries to connect.
+    /// Max delay between connection attempts.
     private Duration maxBackOff = Duration.ofSeconds(5);
 
-    /// Directory that keeps what is known of other services over a restart of this process. None by default.
+    /// Directory in which service views are cached across restarts of this process. Unset by
+    /// default.
     private @Nullable Path cacheDirectory;
 
     private final TlsProperties tls = new TlsProperties();
 
-    /// Encryption of the connection.
+    /// TLS settings for the connection.
     public static class TlsProperties {
 
-        /// Whether the connection is encrypted.
+        /// Whether to use TLS.
         private boolean enabled;
 
-        /// PEM file with the certificates that a node's certificate must come from. Those of the JVM by default.
+        /// PEM file with the trusted CA certificates. Defaults to the JVM's trust store.
         private @Nullable Path trusted;
 
         public boolean isEnabled() {
@@ -73,7 +75,7 @@ public class MainstayClientProperties {
         }
     }
 
-    /// @throws IllegalStateException with a sentence if properties exclude each other
+    /// @throws IllegalStateException if the properties conflict
     ClientOptions.Builder options() {
         ClientOptions.Builder options =
                 ClientOptions.builder()

@@ -11,7 +11,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/// Finds other services.
+/// Configures service discovery.
 @AutoConfiguration(
         after = MainstayClientAutoConfiguration.class,
         beforeName = {
@@ -49,7 +49,7 @@ public class MainstayDiscoveryAutoConfiguration {
         return catalog;
     }
 
-    /// For code that may block.
+    /// Discovery for blocking code.
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnBlockingDiscoveryEnabled
     static class Blocking {
@@ -64,7 +64,7 @@ public class MainstayDiscoveryAutoConfiguration {
         }
     }
 
-    /// For code that must not.
+    /// Discovery for reactive code.
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnReactiveDiscoveryEnabled
     static class Reactive {

@@ -5,7 +5,8 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 import java.util.List;
 
-/// Discovery for code that may block: it does so at the first question about a service only, and for names.
+/// The blocking discovery client. It blocks only on the first lookup of a service, and when listing
+/// service names.
 public final class MainstayDiscoveryClient implements DiscoveryClient {
     private final ServiceViews views;
     private final ServiceNameCatalog catalog;

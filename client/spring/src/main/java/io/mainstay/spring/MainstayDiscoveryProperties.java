@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// What the application says of itself, and how it looks for others.
+/// Settings for this application's registration and for the discovery of other services.
 @ConfigurationProperties("mainstay.discovery")
 public class MainstayDiscoveryProperties {
 
@@ -19,69 +19,70 @@ public class MainstayDiscoveryProperties {
     /// Whether this application registers itself.
     private boolean register = true;
 
-    /// Name to register under. spring.application.name by default.
+    /// Service name to register under. Defaults to spring.application.name.
     private @Nullable String service;
 
-    /// Unique within the service. host:service:port by default.
+    /// Instance id, unique within the service. Defaults to host:service:port.
     private @Nullable String instanceId;
 
-    /// Host name that others call. Found by itself if not set.
+    /// Host name to advertise. Detected automatically if not set.
     private @Nullable String hostname;
 
-    /// IP address of this instance. Found by itself if not set.
+    /// IP address of this instance. Detected automatically if not set.
     private @Nullable String ipAddress;
 
-    /// Whether others call the IP address instead of the host name.
+    /// Whether to advertise the IP address instead of the host name.
     private boolean preferIpAddress;
 
-    /// Port that others call, if it is another than the one the web server listens on.
+    /// Port to advertise, if it differs from the port that the web server listens on.
     private @Nullable Integer port;
 
-    /// TLS port that others call. The port of the web server if server.ssl is configured.
+    /// TLS port to advertise. Defaults to the web server's port if server.ssl is configured.
     private @Nullable Integer securePort;
 
-    /// Zone of this instance; balancers prefer instances of their own.
+    /// Zone of this instance. Load balancers prefer instances in their own zone.
     private String zone = "";
 
-    /// Share of traffic, 0 to 10,000.
+    /// Relative share of traffic, 0 to 10,000.
     private int weight = 100;
 
-    /// Name of the machine, the same for all that run on it. On Linux found by itself if not set.
+    /// Name of the machine, the same for all instances that run on it. Detected automatically on
+    /// Linux if not set.
     private String machine = "";
 
-    /// Properties that subscribers can select by.
+    /// Labels that subscribers can filter by.
     private Map<String, String> labels = new LinkedHashMap<>();
 
-    /// Free text for others.
+    /// Free-form metadata that other services can read.
     private Map<String, String> metadata = new LinkedHashMap<>();
 
-    /// Status between the start of the web server and the readiness of the application.
+    /// Status from the start of the web server until the application is ready.
     private InstanceStatus initialStatus = InstanceStatus.STARTING;
 
-    /// At shutdown: time between out of service and the stop of the web server.
+    /// Time to wait on shutdown between going out of service and stopping the web server.
     private Duration drainWait = Duration.ofMillis(500);
 
-    /// How long the first call of a service waits until something is known of it.
+    /// Max time for which the first lookup of a service waits for its instances.
     private Duration firstViewTimeout = Duration.ofSeconds(2);
 
-    /// How often the list of service names is asked for. Instances are pushed and need no asking.
+    /// Interval at which the list of service names is polled. Instances are pushed, not polled.
     private Duration catalogInterval = Duration.ofSeconds(10);
 
-    /// Order among several discovery clients.
+    /// Order of this discovery client relative to others.
     private int order = 0;
 
     private final HealthCheck healthCheck = new HealthCheck();
 
-    /// How health decides about traffic.
+    /// Settings for deriving the instance's status from the application's health.
     public static class HealthCheck {
 
-        /// Whether the status follows the health of the application, if the actuator is there.
+        /// Whether the status follows the application's health. Requires the actuator.
         private boolean enabled = true;
 
-        /// How often health is looked at.
+        /// Interval between health checks.
         private Duration interval = Duration.ofSeconds(5);
 
-        /// Health group that decides, "readiness" for example. The whole health by default.
+        /// Health group to check, such as "readiness". Defaults to the overall health.
         private @Nullable String group;
 
         public boolean isEnabled() {

@@ -9,7 +9,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
-/// What `/actuator/info` says. `management.info.mainstay.enabled=false` leaves it out.
+/// Adds the registry connection to `/actuator/info`. Disable it with
+/// `management.info.mainstay.enabled=false`.
 @AutoConfiguration(after = MainstayClientAutoConfiguration.class)
 @ConditionalOnClass({InfoContributor.class, ConditionalOnEnabledInfoContributor.class})
 @ConditionalOnBean(MainstayClient.class)

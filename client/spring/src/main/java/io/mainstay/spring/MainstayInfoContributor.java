@@ -10,7 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// `/actuator/info`, `mainstay`: the connection, and how much is known of each service that was asked for.
+/// Contributes `mainstay` to `/actuator/info`: the connection state and a summary of each
+/// subscribed service's view.
 public final class MainstayInfoContributor implements InfoContributor {
     private final MainstayClient client;
 

@@ -15,8 +15,8 @@ import reactor.core.publisher.Mono;
 
 import java.util.Optional;
 
-/// Chooses for calls by name with the client's own balancer, which learns from
-/// [CallOutcomeReporter]. Blocks nobody.
+/// Adapts the client's load balancer to Spring Cloud LoadBalancer. [CallOutcomeReporter] reports
+/// the outcomes of calls to it. Non-blocking.
 public final class MainstayLoadBalancer implements ReactorServiceInstanceLoadBalancer {
     private final String serviceId;
     private final ServiceViews views;
@@ -29,7 +29,7 @@ public final class MainstayLoadBalancer implements ReactorServiceInstanceLoadBal
     }
 
     @Override
-    @SuppressWarnings("rawtypes") // As the interface has it.
+    @SuppressWarnings("rawtypes") // The interface declares the raw type.
     public Mono<Response<ServiceInstance>> choose(Request request) {
         return views.whenKnown(serviceId).then(Mono.fromSupplier(() -> pick(request)));
     }
@@ -40,7 +40,7 @@ public final class MainstayLoadBalancer implements ReactorServiceInstanceLoadBal
             return new EmptyResponse();
         }
         if (request == REQUEST) {
-            // Somebody wants to know an instance and tells nobody what comes of it.
+            // The caller only looks up an instance and will not report an outcome.
             pick.get().close();
         }
         return new DefaultResponse(new PickedServiceInstance(pick.get()));

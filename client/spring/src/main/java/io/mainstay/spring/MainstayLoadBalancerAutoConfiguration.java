@@ -7,7 +7,8 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 
-/// Gives every service that is called by name (`lb://`) the list that is pushed, and a balancer that learns from failed calls.
+/// Gives every service that is called by name (`lb://`) a push-based instance list and a load
+/// balancer that ejects failing instances.
 @AutoConfiguration(
         after = MainstayDiscoveryAutoConfiguration.class,
         beforeName = "org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration")

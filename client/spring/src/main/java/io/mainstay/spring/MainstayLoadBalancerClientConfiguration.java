@@ -12,8 +12,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
-/// The context of one balanced service. Who asks for one of Spring's own chains of suppliers
-/// (`spring.cloud.loadbalancer.configurations`) or has a bean of its own gets that, on top of our discovery client.
+/// Configures the child context of one load-balanced service. If the application selects one of
+/// Spring's supplier chains (`spring.cloud.loadbalancer.configurations`) or defines its own
+/// supplier bean, that supplier is used on top of Mainstay's discovery client.
 @Configuration(proxyBeanMethods = false)
 public class MainstayLoadBalancerClientConfiguration {
 
@@ -28,7 +29,8 @@ public class MainstayLoadBalancerClientConfiguration {
         return new MainstayServiceInstanceListSupplier(service(environment), views);
     }
 
-    /// Knows no supplier but ours: with another one Spring's own balancer stays.
+    /// Works only with Mainstay's supplier. With any other supplier, Spring's own load balancer is
+    /// used.
     @Bean
     @ConditionalOnMissingBean(ReactorLoadBalancer.class)
     @ConditionalOnBean(MainstayServiceInstanceListSupplier.class)

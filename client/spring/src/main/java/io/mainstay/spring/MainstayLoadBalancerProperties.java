@@ -4,28 +4,28 @@ import io.mainstay.client.balance.Policy;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
-/// How instances are chosen for calls by name.
+/// Settings for load balancing of calls by service name.
 @ConfigurationProperties("mainstay.load-balancer")
 public class MainstayLoadBalancerProperties {
 
-    /// Which instance gets the next call.
+    /// Load balancing algorithm.
     private Choice policy = Choice.WEIGHTED;
 
-    /// Whether instances of the own zone (mainstay.discovery.zone) come first.
+    /// Whether to prefer instances in this application's zone (mainstay.discovery.zone).
     private boolean zoneFirst = true;
 
-    /// Names of the policies of [Policy].
+    /// The algorithms of [Policy], by name.
     public enum Choice {
-        /// By chance, in proportion to the weights.
+        /// Random, in proportion to the weights.
         WEIGHTED,
-        /// One after the other, whatever they weigh.
+        /// In rotation, ignoring the weights.
         ROUND_ROBIN,
-        /// Of two by chance the one with fewer calls in flight.
+        /// The less busy of two random instances, by calls in flight.
         LEAST_REQUESTS,
-        /// Calls with the same hint to the same instance.
+        /// Calls with the same hint go to the same instance.
         CONSISTENT_HASH;
 
-        /// A policy of its own for each service, since some remember what they chose.
+        /// Creates a new policy for each service, because some policies are stateful.
         Policy create() {
             return switch (this) {
                 case WEIGHTED -> Policy.weighted();

@@ -13,7 +13,8 @@ import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/// Locks and elections for applications with Spring Integration. Nothing is asked of a node before the first lock.
+/// Configures locks and leader election for Spring Integration. No node is contacted before the
+/// first lock is requested.
 @AutoConfiguration
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnProperty(name = "mainstay.locks.enabled", matchIfMissing = true)
@@ -34,7 +35,7 @@ public class MainstayLockAutoConfiguration {
         return new MainstayLockRegistry(client);
     }
 
-    /// Its candidate is told when this process leads, and when it does no more.
+    /// Notifies the application's candidate when this process gains or loses leadership.
     @Bean
     @ConditionalOnBean(Candidate.class)
     @ConditionalOnMissingBean

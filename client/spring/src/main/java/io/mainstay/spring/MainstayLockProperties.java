@@ -6,14 +6,15 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 
-/// Locks that the nodes keep. Credentials are those of `mainstay.client`.
+/// Settings for distributed locks. The credentials come from `mainstay.client`.
 @ConfigurationProperties("mainstay.locks")
 public class MainstayLockProperties {
 
-    /// Admin ports of the nodes of one cluster. One is asked; where it is silent the next one is, and the locks stay.
+    /// Admin API addresses of the nodes of one cluster. The client fails over between them and
+    /// keeps its locks.
     private List<URI> addresses = List.of(URI.create("http://localhost:8700"));
 
-    /// Silence of this process after which others get its locks.
+    /// Session timeout: the time without a heartbeat after which this process's locks are released.
     private Duration session = Duration.ofSeconds(15);
 
     public List<URI> getAddresses() {

@@ -14,34 +14,37 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Spring Integration's locks, kept by the nodes. A lock is reentrant, as Spring's are: threads of this process take turns here, and one of them at a time asks a node.
+/// A Spring Integration lock registry backed by the nodes. Locks are reentrant, like Spring's own.
+/// Threads of this process first contend for a local lock, so only one at a time requests the lock
+/// from a node.
 public class MainstayLockRegistry implements LockRegistry {
 
     private static final Duration FOREVER = Duration.ofDays(10_000);
 
     private final LockClient client;
 
-    /// Those that somebody has or wants.
+    /// The locks that a thread currently holds or waits for.
     private final ConcurrentHashMap<String, LocalLockState> inUse = new ConcurrentHashMap<>();
 
     public MainstayLockRegistry(LockClient client) {
         this.client = client;
     }
 
-    /// @param lockKey its text is the lock's name
+    /// @param lockKey its string form is the name of the lock
     @Override
     public FencedLock obtain(Object lockKey) {
         return new ReentrantFencedLock(String.valueOf(lockKey));
     }
 
-    /// What the threads of this process share of a lock.
+    /// The state of one lock, shared by the threads of this process.
     private static final class LocalLockState {
         private final ReentrantLock localLock = new ReentrantLock();
 
-        /// Threads that have or want it. Changed within [ConcurrentHashMap#compute].
+        /// The number of holds and waiting threads. Modified only inside
+        /// [ConcurrentHashMap#compute].
         private int users;
 
-        /// Guarded by the turn.
+        /// Guarded by `localLock`.
         private @Nullable HeldLock held;
     }
 
@@ -106,7 +109,7 @@ public class MainstayLockRegistry implements LockRegistry {
             }
         }
 
-        /// It was lost while this thread had it: nothing of that is left.
+        /// Drops all of this thread's holds after the lock was lost.
         private void clearLostLock(LocalLockState state) {
             state.held = null;
             while (state.localLock.isHeldByCurrentThread()) {
@@ -154,7 +157,8 @@ public class MainstayLockRegistry implements LockRegistry {
             return acquire(Duration.ofNanos(unit.toNanos(Math.max(0, time))));
         }
 
-        /// @throws ConcurrentModificationException if others may have had the lock meanwhile
+        /// @throws ConcurrentModificationException if the lock was lost, so another process may
+        ///     have held it
         @Override
         public void unlock() {
             LocalLockState state = stateIfOwner();

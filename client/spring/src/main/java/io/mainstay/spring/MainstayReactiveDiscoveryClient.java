@@ -7,7 +7,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/// Discovery for code that must not block.
+/// The non-blocking discovery client.
 public final class MainstayReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     private final ServiceViews views;
     private final ServiceNameCatalog catalog;

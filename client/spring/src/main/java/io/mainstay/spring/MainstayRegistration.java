@@ -9,7 +9,7 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import java.net.URI;
 import java.util.Map;
 
-/// This application as an instance. Its ports are known when the web server listens; until then they are 0.
+/// This application's own instance. Its ports are 0 until the web server is listening.
 public final class MainstayRegistration implements Registration {
     private final LocalInstanceResolver resolver;
     private volatile @Nullable MainstayServiceInstance resolved;
@@ -18,7 +18,8 @@ public final class MainstayRegistration implements Registration {
         this.resolver = resolver;
     }
 
-    /// As it is now, with `status`; the first call after the web server's start settles host, ports and id.
+    /// Returns the instance with the given status. The first call after the web server has started
+    /// fixes the host, ports and id.
     Instance instance(InstanceStatus status) {
         return current().instance().withStatus(status);
     }

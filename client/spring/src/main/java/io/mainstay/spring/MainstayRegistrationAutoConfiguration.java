@@ -12,7 +12,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/// Puts this application into the registry.
+/// Registers this application with the registry.
 @AutoConfiguration(
         after = {MainstayClientAutoConfiguration.class, MainstayDiscoveryAutoConfiguration.class},
         afterName = "org.springframework.cloud.commons.util.UtilAutoConfiguration",

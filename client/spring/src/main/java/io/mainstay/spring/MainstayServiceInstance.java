@@ -9,10 +9,11 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// An instance of a view, as Spring Cloud sees it. Its metadata also has the labels, `zone` and `weight`, under which
-/// Spring's own balancers look for them; what the owner wrote under these names stays.
+/// Adapts an [Instance] to Spring Cloud. The metadata also contains the labels, `zone` and
+/// `weight`, because Spring's own load balancers read them there. The instance's own metadata takes
+/// precedence.
 ///
-/// @param instance called at its TLS port if it has one
+/// @param instance the instance; it is called on its TLS port if it has one
 public record MainstayServiceInstance(Instance instance, Map<String, String> metadata)
         implements ServiceInstance {
 
@@ -63,7 +64,7 @@ public record MainstayServiceInstance(Instance instance, Map<String, String> met
     @Override
     public URI getUri() {
         String host = getHost();
-        // An IPv6 address in a URI stands in brackets.
+        // An IPv6 address in a URI needs brackets.
         String name = host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
         return URI.create(getScheme() + "://" + name + ":" + getPort());
     }

@@ -7,8 +7,8 @@ import reactor.core.publisher.Flux;
 
 import java.util.List;
 
-/// What Spring Cloud LoadBalancer chooses from: the list that the node pushed last. No cache stands between, so an instance
-/// that is gone is not chosen for another 35 s, as with the stock supplier.
+/// Supplies Spring Cloud LoadBalancer with the latest instance list pushed by the node. There is no
+/// cache in between, whereas the stock supplier can keep returning a removed instance for 35 s.
 public final class MainstayServiceInstanceListSupplier implements ServiceInstanceListSupplier {
     private final String serviceId;
     private final ServiceViews views;

@@ -16,27 +16,27 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Puts this application into the registry and keeps it there. Registering does not wait for a node: the client does it
-/// when one answers. Thread-safe.
+/// Registers this application and keeps it registered. Registering does not block: the client sends
+/// the registration once a node is reachable. Thread-safe.
 public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRegistration> {
     private static final Logger LOG = LoggerFactory.getLogger(MainstayServiceRegistry.class);
 
     private static final long CONFIRM_TIMEOUT_MS = 2_000;
 
-    /// The word of Eureka's starter.
+    /// The same keyword as in the Eureka starter.
     private static final String CANCEL_OVERRIDE = "CANCEL_OVERRIDE";
 
     private final MainstayClient client;
     private final InstanceStatus initialStatus;
     private @Nullable Registration current;
 
-    /// What was asked for last; the client carries it out on a thread of its own.
+    /// The status that was requested last. The client applies it asynchronously.
     private InstanceStatus requestedStatus = InstanceStatus.UNKNOWN;
 
-    /// What the application says of itself by its readiness and health.
+    /// The status derived from the application's readiness and health.
     private InstanceStatus ownStatus = InstanceStatus.UNKNOWN;
 
-    /// What somebody said instead, until it is taken back.
+    /// A manual override, in effect until it is cancelled.
     private @Nullable InstanceStatus override;
 
     MainstayServiceRegistry(MainstayClient client, InstanceStatus initialStatus) {
@@ -57,7 +57,7 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
         logOutcome(handle);
     }
 
-    /// Waits for the node's word, 2 s at the most, and not at all while no node is connected.
+    /// Waits at most 2 s for the node's confirmation. Does not wait while no node is connected.
     @Override
     public void deregister(MainstayRegistration registration) {
         Registration handle;
@@ -71,10 +71,13 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
         }
     }
 
-    /// Holds whatever the application says of itself, until it is taken back or the application ends.
+    /// Overrides the application's own status until the override is cancelled or the application
+    /// stops.
     ///
-    /// @param status a word of [InstanceStatus], in any case; `CANCEL_OVERRIDE` takes the last one back
-    /// @throws IllegalArgumentException with the words that are allowed
+    /// @param status an [InstanceStatus] name, case-insensitive, or `CANCEL_OVERRIDE` to remove the
+    ///     override
+    /// @throws IllegalArgumentException if the status is unknown; the message lists the allowed
+    ///     values
     @Override
     public synchronized void setStatus(MainstayRegistration registration, String status) {
         String name = status.toUpperCase(Locale.ROOT);
@@ -95,23 +98,23 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
                                 name, Arrays.toString(InstanceStatus.values()), CANCEL_OVERRIDE));
     }
 
-    /// The last status that this application gave itself; UNKNOWN if it is not registered.
+    /// Returns the status that this application requested last, or UNKNOWN if it is not registered.
     @Override
-    @SuppressWarnings("unchecked") // The interface's way to leave the type open; callers print it.
+    @SuppressWarnings("unchecked") // The interface leaves the type open; callers only print the value.
     public <T> T getStatus(MainstayRegistration registration) {
         return (T) status().name();
     }
 
     @Override
     public void close() {
-        // The client has its own end.
+        // The client is closed separately.
     }
 
     synchronized InstanceStatus status() {
         return requestedStatus;
     }
 
-    /// What the application says of itself; somebody's other word holds against it.
+    /// Sets the status derived from readiness and health. An override takes precedence.
     synchronized void setOwnStatus(InstanceStatus status) {
         ownStatus = status;
         if (override == null) {
@@ -119,12 +122,13 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
         }
     }
 
-    /// Takes it out of traffic, whatever was said before; whether a node said within 2 s that it is visible.
+    /// Removes the instance from traffic, regardless of any override. Returns whether a node
+    /// confirmed the change within 2 s.
     boolean drain() {
         return await(requestStatus(InstanceStatus.OUT_OF_SERVICE), "out of service");
     }
 
-    /// @return done when a node said that it is visible
+    /// @return a future that completes when a node confirms that the change is visible
     private synchronized CompletableFuture<Void> requestStatus(InstanceStatus status) {
         Registration handle = current;
         if (handle == null || requestedStatus == status) {

@@ -7,7 +7,8 @@ import org.springframework.cloud.client.ServiceInstance;
 import java.net.URI;
 import java.util.Map;
 
-/// An instance that was chosen for one call; [CallOutcomeReporter] finds the call's pick in it.
+/// An instance picked for one call. It carries the `Pick` to which [CallOutcomeReporter] reports
+/// the outcome.
 final class PickedServiceInstance implements ServiceInstance {
     private final Pick pick;
     private final MainstayServiceInstance instance;

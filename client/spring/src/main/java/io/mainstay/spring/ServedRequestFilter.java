@@ -12,10 +12,11 @@ import org.springframework.web.filter.OncePerRequestFilter;
 
 import java.io.IOException;
 
-/// Calls that are made for a request end when its caller has given up, and are not repeated if the request is.
+/// Propagates the deadline and attempt number of an incoming request. Outgoing calls made on its
+/// behalf stop at the deadline, and are not retried if the request is itself a retry.
 final class ServedRequestFilter extends OncePerRequestFilter implements Ordered {
 
-    /// Before all that takes time.
+    /// Runs first, so that the time spent in other filters counts against the deadline.
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;

@@ -9,7 +9,8 @@ import org.springframework.web.server.WebFilterChain;
 
 import reactor.core.publisher.Mono;
 
-/// As [ServedRequestFilter], for applications that do not block: the request is in the context of all that is done for it.
+/// The reactive counterpart of [ServedRequestFilter]: puts the incoming request's deadline and
+/// attempt number into the Reactor context.
 final class ServedRequestWebFilter implements WebFilter, Ordered {
 
     @Override

@@ -10,7 +10,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Names of the services that have instances. While no node answers, those that were known last. Thread-safe.
+/// Lists the names of the services that have instances. Returns the last known list while no node
+/// is reachable. Thread-safe.
 final class ServiceNameCatalog {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceNameCatalog.class);
 
@@ -25,7 +26,7 @@ final class ServiceNameCatalog {
         this.onChange = onChange;
     }
 
-    /// Asks a node, and blocks until it has answered or 2 s are over.
+    /// Queries a node, blocking for at most 2 s.
     List<String> fetchNames() {
         try {
             List<String> names = client.services().get(TIMEOUT_MS, TimeUnit.MILLISECONDS);

@@ -18,8 +18,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// One subscription for each service that the application has asked for, kept for as long as the application lives: from
-/// the second question on an answer is a read of memory that the node keeps true. Thread-safe.
+/// Keeps one subscription for each service that the application has looked up, for the
+/// application's lifetime. Every lookup after the first is a memory read, which the node's pushes
+/// keep up to date. Thread-safe.
 public final class ServiceViews implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceViews.class);
 
@@ -28,18 +29,19 @@ public final class ServiceViews implements AutoCloseable {
     private final Runnable onChange;
     private final Map<String, CachedService> services = new ConcurrentHashMap<>();
 
-    /// One service: what the node pushes, and a copy in Spring's types that is made once for each change.
+    /// One service: its subscription, and its instances converted to Spring's types once per
+    /// change.
     private record CachedService(
             Subscription subscription, Sinks.Many<List<ServiceInstance>> instances) {}
 
-    /// @param onChange after each change of any view, on the client's thread of callbacks
+    /// @param onChange runs on the client's callback thread after each change of any view
     ServiceViews(MainstayClient client, Duration firstViewTimeout, Runnable onChange) {
         this.client = client;
         this.firstViewTimeout = firstViewTimeout;
         this.onChange = onChange;
     }
 
-    /// Instances that want traffic. The first call of a service waits until something is known of it.
+    /// Returns the instances that are UP. The first lookup of a service waits for its first view.
     List<ServiceInstance> instances(String service) {
         Subscription subscription = cachedService(service).subscription();
         ServiceView view = subscription.view();
@@ -49,8 +51,9 @@ public final class ServiceViews implements AutoCloseable {
         return convert(view);
     }
 
-    /// The present list at once (the first time: as soon as something is known, or empty after the time-out), then every
-    /// other one. Blocks nobody and does not end.
+    /// Emits the current list immediately, then every change. For a new service, the first list is
+    /// emitted when its first view arrives, or is empty after the timeout. Never blocks or
+    /// completes.
     Flux<List<ServiceInstance>> changes(String service) {
         CachedService cached = cachedService(service);
         Flux<List<ServiceInstance>> all = cached.instances().asFlux();
@@ -64,14 +67,14 @@ public final class ServiceViews implements AutoCloseable {
                         .takeUntilOther(all.next()));
     }
 
-    /// Done when something is known of the service, or after the time-out of a first view.
+    /// Completes when the service's first view has arrived, or after the first-view timeout.
     Mono<Void> whenKnown(String service) {
         return cachedService(service).subscription().view().known()
                 ? Mono.empty()
                 : changes(service).next().then();
     }
 
-    /// The present view, as the client has it.
+    /// Returns the client's current view.
     ServiceView view(String service) {
         return cachedService(service).subscription().view();
     }

@@ -1,8 +1,10 @@
-/// The registry for Spring Cloud applications: discovery, registration and load balancing, as far as the lines of
-/// Spring Boot agree. What differs between them (health) is in the starter of each line.
+/// Spring Cloud integration for the registry: discovery, registration and load balancing. This
+/// package is shared by Spring Boot 3 and 4. The health integration differs between them and is in
+/// each version's starter.
 ///
-/// Nothing here names a class that moved between Boot 3 and Boot 4: ports are read from the environment, not
-/// from the web server's event. Begin with [MainstayClientAutoConfiguration].
+/// No class here may refer to a class that moved between Boot 3 and Boot 4. For example, ports are
+/// read from the environment instead of the web server's event. Start with
+/// [MainstayClientAutoConfiguration].
 @NullMarked
 package io.mainstay.spring;
 

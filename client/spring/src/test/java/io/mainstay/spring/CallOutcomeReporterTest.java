@@ -41,7 +41,7 @@ class CallOutcomeReporterTest {
     private final LoadBalancer balancer = LoadBalancer.of(() -> view, Policy.roundRobin());
     private final CallOutcomeReporter outcomes = new CallOutcomeReporter();
 
-    /// One call to whoever is next.
+    /// Makes one call to the next instance.
     private void call(
             CompletionContext.Status status,
             @Nullable Throwable thrown,
@@ -87,7 +87,7 @@ class CallOutcomeReporterTest {
     @Test
     void consecutiveBadResponsesEject() {
         for (int i = 0; i < 5; i++) {
-            // By turns: every bad one hits the same instance.
+            // Round robin sends every bad response to the same instance.
             call(CompletionContext.Status.SUCCESS, null, HttpStatus.INTERNAL_SERVER_ERROR);
             call(CompletionContext.Status.SUCCESS, null, HttpStatus.OK);
         }

@@ -22,13 +22,13 @@ import org.springframework.integration.support.locks.LockRegistry;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Contexts without a web server and without a node: what is there, and what properties do.
+/// Tests which beans exist and what the properties do, in contexts without a web server or a node.
 class MainstayAutoConfigurationTest {
     private final ApplicationContextRunner application =
             new ApplicationContextRunner()
                     .withPropertyValues(
                             "spring.application.name=orders",
-                            // Nobody listens there.
+                            // Nothing listens on this port.
                             "mainstay.client.addresses=127.0.0.1:1",
                             "mainstay.discovery.first-view-timeout=50ms")
                     .withConfiguration(
@@ -74,7 +74,7 @@ class MainstayAutoConfigurationTest {
                                         .hasSingleBean(LockRegistryLeaderInitiator.class));
     }
 
-    /// Whatever was told while it started, when listeners like this one were not there yet.
+    /// Changes during startup may precede the registration of listeners like this one.
     @Test
     void heartbeatEventIsPublishedAfterStartup() {
         application

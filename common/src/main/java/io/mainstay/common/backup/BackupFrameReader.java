@@ -6,10 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/// Reads a backup and refuses whatever is not what was written. One thread; the stream stays the caller's.
+/// Reads and verifies the frames of a backup. Confined to one thread; the caller owns the stream.
 public final class BackupFrameReader {
 
-    /// A long frame that is not there must not cost its memory.
+    /// Frames are read in steps of this size, so that a false length allocates no memory.
     private static final int STEP_BYTES = 1 << 20;
 
     private final InputStream in;
@@ -18,8 +18,9 @@ public final class BackupFrameReader {
     private byte[] bytes = new byte[STEP_BYTES];
     private long position;
 
-    /// @param name of the backup, for messages
-    /// @throws IOException with a sentence for people if it is none, or one of a later release
+    /// @param name the name of the backup, for error messages
+    /// @throws IOException with a user-facing message if the stream is not a backup, or is from a
+    ///     later release
     public BackupFrameReader(InputStream in, String name) throws IOException {
         this.in = in;
         this.name = name;
@@ -40,10 +41,10 @@ public final class BackupFrameReader {
         position = line.length;
     }
 
-    /// The next frame; none follows [BackupFrame.Type#END].
+    /// Reads the next frame. No frame follows [BackupFrame.Type#END].
     ///
-    /// @throws IOException with a sentence for people if the backup is damaged, cut off or
-    ///     [failed][BackupFrame.Type#FAILED]
+    /// @throws IOException with a user-facing message if the backup is corrupt, truncated or
+    ///     [aborted][BackupFrame.Type#FAILED]
     public BackupFrame next() throws IOException {
         long start = position;
         fill(0, BackupFrame.HEADER_BYTES);
@@ -72,7 +73,7 @@ public final class BackupFrameReader {
         return new BackupFrame(type, ByteBuffer.wrap(bytes, 0, length).slice());
     }
 
-    /// How many bytes were read.
+    /// Returns the number of bytes read.
     public long position() {
         return position;
     }

@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// Writes a backup. One thread; the stream stays the caller's.
+/// Writes the frames of a backup. Confined to one thread; the caller owns the stream.
 public final class BackupFrameWriter {
 
     private final OutputStream out;
@@ -16,7 +16,7 @@ public final class BackupFrameWriter {
         this.out = out;
     }
 
-    /// @param parts whose remaining bytes are the payload, one behind the other
+    /// @param parts buffers whose remaining bytes are concatenated to form the payload
     public void write(BackupFrame.Type type, ByteBuffer... parts) throws IOException {
         if (!started) {
             started = true;

@@ -6,16 +6,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// What a backup says of itself. Names that a reader does not know are passed over.
+/// The metadata of a backup. Readers ignore unknown fields.
 ///
-/// @param createdAt time in UTC, as in ISO 8601
-/// @param node its name
-/// @param version of the program that made it
-/// @param cluster id of the cluster that it was made of; what is restored gets another one
-/// @param segmentBytes size of the journal's files
-/// @param bytes about what it takes on the disk when it is restored
-/// @param singleVoter whether no other node voted with it; earlier releases made backups of such
-///     nodes only, and did not say it
+/// @param createdAt the UTC time in ISO 8601 format
+/// @param node the name of the node
+/// @param version the version of the program that wrote the backup
+/// @param cluster the id of the source cluster; a restored cluster gets a new id
+/// @param segmentBytes the size of the journal's segment files
+/// @param bytes the approximate disk space that a restore needs
+/// @param singleVoter whether the node was the only voter. Earlier releases backed up only such
+///     nodes, and omit this field
 public record BackupHeader(
         String createdAt,
         String node,

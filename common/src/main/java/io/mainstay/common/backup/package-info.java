@@ -1,5 +1,5 @@
-/// The format of backups, for whoever writes, checks or restores one: a line of text, then frames,
-/// see [BackupFrame]. What the frames hold is the node's.
+/// The backup file format, for the code that writes, verifies or restores a backup: one line of
+/// text, then frames. Start with [BackupFrame]. The node defines the content of the frames.
 @NullMarked
 package io.mainstay.common.backup;
 

@@ -4,16 +4,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// One key that can be set.
+/// The definition of one configuration key.
 ///
-/// @param key lower case, parts joined by `.`, words by `-`
-/// @param type what its text must look like
-/// @param defaultValue its default as text; empty means "not set"
-/// @param unit of the value, empty if it has none
-/// @param min smallest number, `max` largest number; both 0 for types that are not numbers
-/// @param allowed the words of a [Type#CHOICE]
-/// @param description one sentence for the reference
-/// @param reloadable whether a running node takes a new value without restart
+/// @param key lower case, with parts separated by `.` and words by `-`
+/// @param type the syntax of the value
+/// @param defaultValue the default as a string; empty means "not set"
+/// @param unit the unit of the value; empty if it has none
+/// @param min the min value; 0 for non-numeric types
+/// @param max the max value; 0 for non-numeric types
+/// @param allowed the allowed values of a [Type#CHOICE]
+/// @param description one line for the reference page
+/// @param reloadable whether a running node applies a new value without a restart
 public record Setting(
         String key,
         Type type,
@@ -25,7 +26,7 @@ public record Setting(
         String description,
         boolean reloadable) {
 
-    /// How the text of a value is read.
+    /// The syntax of a value.
     public enum Type {
         /// Decimal, with an optional `KiB`, `MiB` or `GiB` where the unit is bytes.
         NUMBER,
@@ -33,15 +34,16 @@ public record Setting(
         RATIO,
         /// `true` or `false`.
         SWITCH,
-        /// One word of a list.
+        /// One of a list of allowed values.
         CHOICE,
-        /// Any text, at most [SettingValueParser#MAX_TEXT] characters.
+        /// Any string of at most [SettingValueParser#MAX_TEXT] characters.
         TEXT,
-        /// A path of this machine.
+        /// A local file system path.
         PATH,
-        /// A path of a PEM file that begins with a certificate; looked into before a node starts.
+        /// The path of a PEM file that starts with a certificate. The file is checked before the
+        /// node starts.
         CERTIFICATE,
-        /// Texts joined by commas; a sequence in YAML.
+        /// Comma-separated strings, or a sequence in YAML.
         LIST
     }
 
@@ -61,17 +63,18 @@ public record Setting(
         return new Setting(key, Type.CHOICE, defaultValue, "", 0, 0, allowed, description, false);
     }
 
-    /// The same with another sentence for the reference.
+    /// Returns a copy with another description.
     public Setting withDescription(String newDescription) {
         return new Setting(key, type, defaultValue, unit, min, max, allowed, newDescription, reloadable);
     }
 
-    /// `http.body-max-bytes` is `MAINSTAY_HTTP_BODY_MAX_BYTES`.
+    /// Returns the environment variable: `http.body-max-bytes` becomes
+    /// `MAINSTAY_HTTP_BODY_MAX_BYTES`.
     public String environmentName() {
         return "MAINSTAY_" + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
     }
 
-    /// The allowed values, for people.
+    /// Describes the allowed values for users.
     public String allowedText() {
         return switch (type) {
             case NUMBER ->
@@ -85,12 +88,12 @@ public record Setting(
         };
     }
 
-    /// What is wrong with `text` as its value, a sentence that says what is allowed; empty if nothing.
+    /// Returns an error message that says what is allowed if `text` is invalid; otherwise empty.
     public Optional<String> validate(String text) {
         return SettingValueParser.validate(this, text);
     }
 
-    /// `text`, which is not refused, as the program reads it: words in lower case.
+    /// Normalizes a valid value: switches and choices become lower case.
     public String normalize(String text) {
         return SettingValueParser.normalize(this, text);
     }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Reads the text of a value by the type of its setting.
+/// Parses and validates a value according to the type of its setting.
 final class SettingValueParser {
 
     static final int MAX_TEXT = 1_024;
@@ -26,7 +26,7 @@ final class SettingValueParser {
 
     private SettingValueParser() {}
 
-    /// Words may be written in upper case, as `INFO` and `True`.
+    /// Converts switches and choices to lower case, so that `INFO` and `True` are accepted.
     static String normalize(Setting setting, String text) {
         return switch (setting.type()) {
             case SWITCH, CHOICE -> text.strip().toLowerCase(Locale.ROOT);
@@ -34,7 +34,7 @@ final class SettingValueParser {
         };
     }
 
-    /// What is wrong with `text`, empty if nothing.
+    /// Returns an error message if `text` is invalid; otherwise empty.
     static Optional<String> validate(Setting setting, String text) {
         boolean path = setting.type() == Type.PATH || setting.type() == Type.CERTIFICATE;
         if (path && text.startsWith("~")) {
@@ -61,7 +61,7 @@ final class SettingValueParser {
                                 .formatted(setting.key(), abbreviate(text), setting.allowedText()));
     }
 
-    /// @throws NumberFormatException if it is none
+    /// @throws NumberFormatException if `text` is not a number
     static long number(Setting setting, String text) {
         String digits = text.strip().replace("_", "");
         if (!setting.unit().equals("bytes")) {

@@ -9,18 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What every key is set to, checked against its [Setting]. Whoever declares a key reads it here. Immutable.
+/// The values of all configuration keys, validated against their [Setting]s. The component that
+/// declares a key reads it here. Immutable.
 public interface SettingValues {
 
-    /// How the value is checked and read. A key that nobody declared is a mistake of the program, here and below.
+    /// Returns the definition of a key. Passing an undeclared key to any method of this interface
+    /// is a bug.
     Setting setting(String key);
 
-    /// Whether somebody has set it, to its default or to something else.
+    /// Whether the key was set explicitly, even if to its default.
     default boolean isExplicitlySet(String key) {
         return true;
     }
 
-    /// The value as it was written, or its default.
+    /// Returns the value as it was written, or the default.
     String text(String key);
 
     default long number(String key) {
@@ -39,7 +41,7 @@ public interface SettingValues {
         return text(key).equals("true");
     }
 
-    /// Empty if it is not set.
+    /// Returns the path, or empty if the key is not set.
     default Optional<Path> path(String key) {
         String text = text(key);
         return text.isEmpty() ? Optional.empty() : Optional.of(Path.of(text));
@@ -49,9 +51,9 @@ public interface SettingValues {
         return SettingValueParser.list(text(key));
     }
 
-    /// Defaults but for those that are given: for a part that is started alone.
+    /// Returns the defaults with some overrides, for a component that is started on its own.
     ///
-    /// @param overrides by their keys
+    /// @param overrides the values by key
     static SettingValues of(Collection<Setting> settings, Map<String, String> overrides) {
         Map<String, Setting> byKey = new HashMap<>();
         settings.forEach(setting -> byKey.put(setting.key(), setting));

@@ -1,7 +1,7 @@
 package io.mainstay.common.setting;
 
-/// Why values cannot be used together, each of which is allowed for itself.
+/// A conflict between setting values that are individually valid.
 ///
-/// @param key the one to change; the origin of its value is told with the sentence
-/// @param message names key and value and says what is allowed
+/// @param key the key to change; the origin of its value is reported with the message
+/// @param message names the key and the value, and says what is allowed
 public record SettingViolation(String key, String message) {}

@@ -1,5 +1,6 @@
-/// Keys that can be set, and what they are set to. A part of the program declares its own keys with a [Setting] each, and reads them in [SettingValues];
-/// the server lays file, environment and flags over each other and makes the reference page.
+/// Configuration keys and their values. Start with [Setting], with which a component declares each
+/// of its keys; it reads them from [SettingValues]. The server merges the file, the environment and
+/// the flags, and generates the reference page.
 @NullMarked
 package io.mainstay.common.setting;
 

@@ -6,13 +6,13 @@ import io.mainstay.gateway.http.GatewayRequest;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/// Requests for tests.
+/// Builds requests for tests.
 public final class TestRequests {
 
     private TestRequests() {}
 
-    /// @param target path and query
-    /// @param fields names and values in turn
+    /// @param target the path and query
+    /// @param fields alternating header names and values
     public static GatewayRequest of(String method, String target, String... fields) {
         HeaderFields all = new HeaderFields();
         for (int i = 0; i < fields.length; i += 2) {

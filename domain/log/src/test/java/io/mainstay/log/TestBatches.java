@@ -5,14 +5,15 @@ import io.mainstay.log.rules.BatchRules;
 
 import java.nio.ByteBuffer;
 
-/// Batches as producers send them, with records that are none: nobody here looks into them.
+/// Builds batches with valid headers and dummy record bytes, for tests that do not parse the
+/// records.
 public final class TestBatches {
 
     private static final int RECORD_BYTES = 20;
 
     private TestBatches() {}
 
-    /// Of a producer that numbers nothing.
+    /// Builds a batch of a non-idempotent producer.
     public static ByteBuffer plain(int records, long timeMs) {
         return of(records, timeMs, -1, (short) -1, -1, 0);
     }
@@ -21,12 +22,12 @@ public final class TestBatches {
         return of(records, 1_000, producer, (short) epoch, sequence, 0);
     }
 
-    /// Belongs to the producer's transaction.
+    /// Builds a batch that belongs to the producer's transaction.
     public static ByteBuffer transactional(int records, long producer, int sequence) {
         return of(records, 1_000, producer, (short) 0, sequence, 0x10);
     }
 
-    /// Ends the producer's transaction.
+    /// Builds a marker that ends the producer's transaction.
     public static ByteBuffer marker(long producer) {
         return of(1, 1_000, producer, (short) 0, -1, 0x30);
     }

@@ -1,4 +1,4 @@
-/// Tests of the log.
+/// Tests of the topics domain.
 @NullMarked
 package io.mainstay.log;
 

@@ -23,7 +23,7 @@ public final class RegistryTestData {
         return new InstanceKey(InstanceKey.DEFAULT_NAMESPACE, service, id);
     }
 
-    /// By instance id.
+    /// Returns the leases of a service by instance id.
     public static Map<String, LeaseView> leases(ServiceRegistry registry, String service) {
         CompletableFuture<Map<String, LeaseView>> response = new CompletableFuture<>();
         registry.leases(InstanceKey.DEFAULT_NAMESPACE, service, response::complete);
@@ -34,7 +34,8 @@ public final class RegistryTestData {
         return registration(key, status, lease, 0);
     }
 
-    /// An instance that is UP in a zone; odd versions are labels, even ones metadata, as Eureka has it.
+    /// Returns an UP instance in a zone. Odd versions are stored as labels, even ones as metadata,
+    /// as Eureka clients do.
     public static InstanceRegistration registration(
             String service, String id, String zone, String version) {
         SortedMap<String, String> named = new TreeMap<>(java.util.Map.of("version", version));
@@ -83,14 +84,14 @@ public final class RegistryTestData {
                 ownerStampMs);
     }
 
-    /// The same on a machine that the metadata names.
+    /// Returns a copy whose metadata names its machine.
     public static InstanceRegistration onMachine(InstanceRegistration r, String machine) {
         SortedMap<String, String> metadata = new TreeMap<>(r.metadata());
         metadata.put("mainstay.machine", machine);
         return of(r, r.holder(), metadata);
     }
 
-    /// The same of a streaming client.
+    /// Returns a copy that a streaming client holds.
     public static InstanceRegistration heldBy(String client, InstanceRegistration r) {
         return of(r, client, r.metadata());
     }

@@ -1,4 +1,4 @@
-/// Tests of the registry share [RegistryTestData].
+/// Registry tests. [RegistryTestData] provides their shared fixtures.
 @NullMarked
 package io.mainstay.registry;
 

@@ -2,13 +2,14 @@ package io.mainstay.demo;
 
 import java.util.Map;
 
-/// One change of the story and when it was seen.
+/// The propagation times of one change in the scenario.
 ///
-/// @param description for people
-/// @param registryMs from the act to the registry's own answer
-/// @param clientsMs from the act to each client, by instance id
-/// @param failedOrders orders that failed while it spread
-/// @param stockEurekaResult what was measured of a Spring Eureka server with its default settings
+/// @param description the label in the report
+/// @param registryMs the time from the action until the registry showed the change
+/// @param clientsMs the time from the action until each client saw it, by instance id
+/// @param failedOrders the number of orders that failed while the change propagated
+/// @param stockEurekaResult the result measured earlier on a Spring Eureka server with default
+///     settings
 record ChangeTiming(
         String description,
         long registryMs,

@@ -4,20 +4,21 @@ import io.mainstay.testkit.DemoServiceProcess;
 
 import java.nio.file.Path;
 
-/// With which client library the shop's services find each other. The services are the same.
+/// The discovery library that the shop's services use. The services themselves are the same with
+/// each library.
 ///
-/// @param displayName for people
-/// @param failureDetection what tells the registry that a process was killed
+/// @param displayName the name in the output
+/// @param failureDetection describes how the registry detects a killed process
 /// @param launcher starts a service
 record ClientLibrary(String displayName, String failureDetection, Launcher launcher) {
 
-    /// Starts one instance of the part `name` on a registry; returns at once.
+    /// Starts one instance of the service `name` against a registry, without waiting for it.
     @FunctionalInterface
     interface Launcher {
         DemoServiceProcess launch(RegistryUnderTest registry, Path logs, String name);
     }
 
-    /// @param target build folder of `examples/demo-service`
+    /// @param target the build directory of `examples/demo-service`
     static ClientLibrary eureka(Path java, Path target) {
         return new ClientLibrary(
                 "the stock Eureka starter",
@@ -32,7 +33,7 @@ record ClientLibrary(String displayName, String failureDetection, Launcher launc
                                 queueArguments(registry, logs)));
     }
 
-    /// @param target build folder of `examples/demo-service-streaming`
+    /// @param target the build directory of `examples/demo-service-streaming`
     static ClientLibrary streaming(Path java, Path target) {
         return new ClientLibrary(
                 "Mainstay's starter",
@@ -47,7 +48,7 @@ record ClientLibrary(String displayName, String failureDetection, Launcher launc
                                 queueArguments(registry, logs)));
     }
 
-    /// Where the shop's instances note what they have done.
+    /// Returns the directory in which the shop's instances record their processing steps.
     static Path ledgerDirectory(Path logs) {
         return logs.resolve("books");
     }

@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Nodes that let each other in as people do it. All clients begin at the second one, and that is the one to die.
+/// A cluster whose nodes join by invitation, as an operator would set it up. All clients connect to
+/// the second node first, and that node is the one that gets killed.
 record ClusterRegistry(List<NodeProcess> nodes) implements RegistryUnderTest {
 
-    /// What `mainstay cluster status` says first when the cluster is whole.
+    /// The start of the verdict of `mainstay cluster status` when the cluster can tolerate the loss
+    /// of any node.
     private static final String FAULT_TOLERANT_PREFIX = "Any ";
 
     private static final int VICTIM_INDEX = 1;
@@ -57,7 +59,7 @@ record ClusterRegistry(List<NodeProcess> nodes) implements RegistryUnderTest {
         }
     }
 
-    /// Until any node may be lost.
+    /// Waits until the cluster can tolerate the loss of any node.
     private void awaitFaultTolerant() {
         Conditions.await(
                 "the nodes to replicate each other's state",
@@ -68,7 +70,7 @@ record ClusterRegistry(List<NodeProcess> nodes) implements RegistryUnderTest {
                                 .matches("(?s).*\"verdict\"\\s*:\\s*\"" + FAULT_TOLERANT_PREFIX + ".*"));
     }
 
-    /// As users write them into one line: the mortal one first.
+    /// Returns a comma-separated address list, starting with the node that will be killed.
     private String joinAddresses(Function<NodeProcess, String> address) {
         List<NodeProcess> order = new ArrayList<>(nodes);
         order.addFirst(order.remove(VICTIM_INDEX));

@@ -3,7 +3,7 @@ package io.mainstay.demo;
 import java.io.PrintStream;
 import java.util.List;
 
-/// Both tellings of the story side by side.
+/// Prints the results of both scenario runs side by side.
 final class ComparisonTable {
 
     private ComparisonTable() {}

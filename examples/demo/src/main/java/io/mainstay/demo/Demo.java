@@ -17,17 +17,19 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
-/// A node with a shop of six Spring Cloud services on it, which find each other in its registry and send orders through its
-/// queues: a new instance, a drained one, a killed one, a killed consumer, SIGKILL of the node, a table of what was seen
-/// when and a count of every order. Told twice, with the stock Eureka starter and with Mainstay's, and compared.
+/// The `mainstay demo` command. Runs a node and a shop of six Spring Cloud services that use its
+/// registry and queues. It then adds, drains and kills an instance, kills a consumer, and kills the
+/// node with SIGKILL. Finally it prints the propagation times and accounts for every order. The
+/// scenario runs twice for comparison: with the stock Eureka starter and with Mainstay's starter.
 ///
-/// Its class path is `examples/demo/target/classes`, `testkit/target/classes` and the node's own (for picocli):
+/// The class path is `examples/demo/target/classes`, `testkit/target/classes` and the node's own
+/// (for picocli):
 ///
 /// ```
 /// java -cp ... io.mainstay.demo.Demo --server-classpath NODE --service-dir examples/demo-service/target
 ///     --streaming-dir examples/demo-service-streaming/target [--keep]
 /// ```
-/// Exit code: 0 if every check held, 1 if one did not, 2 for wrong options.
+/// Exit code: 0 if all checks passed, 1 if one failed, 2 for invalid options.
 @Command(
         name = "mainstay demo",
         mixinStandardHelpOptions = true,

@@ -15,9 +15,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// What happens in the demo, in this order: start, orders, one instance more, one drained, one killed, a consumer of orders
-/// killed, the registry killed and started, or one node of it while the others go on, and a count of every order. On a server without queues orders are calls from
-/// service to service, and nothing of messages happens. Told shortly it is the kill of the registry only.
+/// The demo's steps, in order: start the services, send orders, add an instance, drain one, kill
+/// one, kill an order consumer, kill and restart the registry (or one node of a cluster), and
+/// account for every order. On a server without queues, the services call each other directly and
+/// the messaging steps are skipped. A short run only kills the registry.
 final class DemoScenario implements AutoCloseable {
     private static final int STEPS = 9;
     private static final int SHORT_STEPS = 5;
@@ -29,7 +30,7 @@ final class DemoScenario implements AutoCloseable {
             List.of("order", "notification", CONSUMER, SCALED);
     private static final int FIRST_ORDERS = 20;
 
-    /// So many that payments have some in hand when one of them is killed.
+    /// Large enough that a payment instance has unacked orders when it is killed.
     private static final int BURST_SIZE = 60;
 
     private final ProgressPrinter progress;
@@ -40,7 +41,8 @@ final class DemoScenario implements AutoCloseable {
     private final OrderLoadGenerator load;
     private final DemoServiceProcess spare;
 
-    /// How long anything may take. Grows with what the start of the shop took: the machine may have other work.
+    /// The timeout for every wait. It grows with the shop's startup time, because the machine may
+    /// be busy.
     private Duration timeout;
 
     private DemoScenario(ProgressPrinter progress, ScenarioReport report, RegistryUnderTest registry, ShopServices shop, boolean shortRun) {
@@ -58,7 +60,7 @@ final class DemoScenario implements AutoCloseable {
         return shortRun ? SHORT_STEPS : STEPS;
     }
 
-    /// Starts the registry, the shop on it and the orders.
+    /// Starts the registry, the services and the order load.
     static DemoScenario begin(
             ProgressPrinter progress,
             ScenarioReport report,
@@ -117,7 +119,7 @@ final class DemoScenario implements AutoCloseable {
         return orders;
     }
 
-    /// Tells the rest.
+    /// Runs the remaining steps.
     void run() throws IOException, InterruptedException {
         if (!shortRun) {
             drainInstance(addInstance());
@@ -138,7 +140,7 @@ final class DemoScenario implements AutoCloseable {
         progress.step("adding a third inventory instance");
         long fromMs = System.currentTimeMillis();
         DemoServiceProcess added = shop.launch(SCALED);
-        // The start of a JVM is nobody's delay: the clock runs from the registration.
+        // Measure from the registration, so that JVM startup is not counted.
         awaitRegistry(added, true);
         long registeredMs = System.currentTimeMillis();
         progress.note("registered %d ms after its launch".formatted(registeredMs - fromMs));
@@ -244,8 +246,8 @@ final class DemoScenario implements AutoCloseable {
                         : "the registry listed every instance in its first response after the kill",
                 first.equals(before),
                 first.size() + " of " + before.size());
-        // Two leases later every client has fetched again, and a lease that was lost would have
-        // ended.
+        // After two lease periods every client has fetched again, and a lost lease would have
+        // expired.
         long orders = load.sent();
         Conditions.await(
                 "two lease periods to pass",
@@ -280,7 +282,8 @@ final class DemoScenario implements AutoCloseable {
         checkNoFailures("no order failed while the registry was down", fromMs);
     }
 
-    /// Each service may have been led by the node that is gone. An override that says what is so already changes nothing for anybody.
+    /// Waits until every service accepts a write, because the killed node may have led any of them.
+    /// Overriding the status with its current value has no visible effect.
     private void awaitWritesAccepted() {
         for (DemoServiceProcess service : shop.running()) {
             String name = service.id().substring(0, service.id().indexOf(':'));
@@ -306,7 +309,7 @@ final class DemoScenario implements AutoCloseable {
                 first.size() + " of " + before.size());
     }
 
-    /// No more orders come, and those that are there go their way to the end.
+    /// Stops sending orders, waits for the pending ones, and checks the totals.
     private void auditOrders() throws IOException {
         progress.step("accounting for every order");
         load.close();
@@ -421,7 +424,7 @@ final class DemoScenario implements AutoCloseable {
         return ids;
     }
 
-    /// Where everything is, for somebody who wants to look around.
+    /// Prints the URLs and process ids, for exploring the running demo.
     void printEndpoints(PrintStream out) {
         out.printf(
                 "%n%s: %s   clients: %s%n",

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/// What a demo leaves on the disk.
+/// Deletes the files that a demo leaves on disk.
 public final class DirectoryCleaner {
 
     private DirectoryCleaner() {}
 
-    /// Deletes the folder with everything in it.
+    /// Deletes the directory and all its contents.
     public static void deleteRecursively(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// What the shop's instances have entered in their common folder, read from outside.
+/// Reads the processing steps that the shop's instances have recorded in their shared directory.
 record OrderLedger(Path directory) {
-    /// Numbers of the orders of which `step` is entered: `paid`, `notified`, or what came again:
-    /// `redelivered`, and `recognised` as paid already.
+    /// Returns the numbers of the orders for which `step` is recorded: `paid`, `notified`,
+    /// `redelivered`, or `recognised` (redelivered and found to be already paid).
     Set<Long> recordedOrders(String step) throws IOException {
         Set<Long> orders = new TreeSet<>();
         Path entries = directory.resolve(step);

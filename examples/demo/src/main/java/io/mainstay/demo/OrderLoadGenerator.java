@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Customers: sends one order after the other to the order service, and notes which were taken and which failed, and when.
+/// Simulates customers: sends orders to the order service one at a time, and records which were
+/// accepted, and which failed and when.
 final class OrderLoadGenerator implements AutoCloseable {
     private static final long BETWEEN_ORDERS_MS = 50;
 
-    /// An order waits while the queue is away.
+    /// Long, because an order blocks while the queue is unavailable.
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(40);
 
     private final HttpClient client =
@@ -32,9 +33,9 @@ final class OrderLoadGenerator implements AutoCloseable {
         this.thread = Thread.ofPlatform().daemon().name("customers").start(this::run);
     }
 
-    /// An order that was not done.
+    /// A failed order.
     ///
-    /// @param atMs Unix time at which it was sent
+    /// @param atMs the Unix time at which it was sent
     record Failure(long atMs, String reason) {}
 
     private void run() {
@@ -48,7 +49,7 @@ final class OrderLoadGenerator implements AutoCloseable {
         }
     }
 
-    /// Sends this many at once, beside the others; returns when all are answered.
+    /// Sends this many extra orders concurrently, and waits for all responses.
     void sendBurst(int orders) throws InterruptedException {
         List<Thread> customers = new ArrayList<>();
         for (int i = 0; i < orders; i++) {
@@ -97,7 +98,7 @@ final class OrderLoadGenerator implements AutoCloseable {
         return sent;
     }
 
-    /// Numbers of the orders that were answered well.
+    /// Returns the numbers of the accepted orders.
     synchronized Set<Long> accepted() {
         return new TreeSet<>(accepted);
     }
@@ -106,7 +107,7 @@ final class OrderLoadGenerator implements AutoCloseable {
         return accepted.size();
     }
 
-    /// Orders sent from `fromMs` on and before `toMs` that failed.
+    /// Returns the failed orders that were sent from `fromMs` (inclusive) to `toMs` (exclusive).
     synchronized List<Failure> failures(long fromMs, long toMs) {
         return failures.stream().filter(f -> f.atMs() >= fromMs && f.atMs() < toMs).toList();
     }

@@ -3,8 +3,8 @@ package io.mainstay.demo;
 import java.io.PrintStream;
 import java.util.function.Supplier;
 
-/// Says what is being done: a bar and the time since the start with each step, and a sign of life while a
-/// step takes long: on a terminal the seconds in the last line, elsewhere a line now and then.
+/// Prints progress: a bar and the elapsed time at each step. During a long step it shows activity:
+/// a seconds counter on a terminal, otherwise an occasional line.
 public final class ProgressPrinter implements AutoCloseable {
     private static final int WIDTH = 20;
     private static final String INDENT = " ".repeat(WIDTH + 13);
@@ -27,7 +27,7 @@ public final class ProgressPrinter implements AutoCloseable {
         this.activityThread = Thread.ofPlatform().daemon().name("progress").start(this::printActivityLoop);
     }
 
-    /// The next step begins.
+    /// Starts the next step.
     public synchronized void step(String text) {
         int filled = WIDTH * step / steps;
         step++;
@@ -37,17 +37,17 @@ public final class ProgressPrinter implements AutoCloseable {
                         .formatted("#".repeat(filled), ".".repeat(WIDTH - filled), seconds(), text));
     }
 
-    /// Something was seen.
+    /// Prints an observation below the current step.
     public synchronized void note(String text) {
         printLine(INDENT + text);
     }
 
-    /// Signs of life tell how far the step is, until the next one begins.
+    /// Sets the status text of the activity line until the next step starts.
     public synchronized void setStatusSupplier(Supplier<String> supplier) {
         status = supplier;
     }
 
-    /// How far something is, as a bar and a share.
+    /// Formats a fraction as a bar and a percentage.
     public static String progressBar(long done, long total) {
         int filled = (int) (total == 0 ? WIDTH : WIDTH * done / total);
         return "[%s%s] %3d %%"
@@ -83,12 +83,12 @@ public final class ProgressPrinter implements AutoCloseable {
                 }
             }
         } catch (InterruptedException e) {
-            // Closed: nothing more is going on.
+            // The printer was closed.
             return;
         }
     }
 
-    /// Ends the signs of life.
+    /// Stops the activity output.
     @Override
     public synchronized void close() {
         activityThread.interrupt();

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The server that the story is told on, seen through Eureka's protocol.
+/// The server that the scenario runs against, observed through the Eureka protocol.
 interface RegistryUnderTest extends AutoCloseable {
     Pattern INSTANCE =
             Pattern.compile("\"instanceId\"\\s*:\\s*\"([^\"]+)\"|\"status\"\\s*:\\s*\"([A-Z_]+)\"");
@@ -22,52 +22,53 @@ interface RegistryUnderTest extends AutoCloseable {
 
     String eurekaUrl();
 
-    /// What clients of Eureka are told: one URL, or one for each node with commas.
+    /// Returns the service URLs for Eureka clients, one per node, comma-separated.
     default String clientUrls() {
         return eurekaUrl();
     }
 
-    /// Of the streaming protocol, `host:port`, with commas.
+    /// Returns the streaming protocol's addresses as comma-separated `host:port`.
     default String streamingAddresses() {
         throw new IllegalStateException(name() + " does not support the streaming protocol");
     }
 
-    /// For people: where to look at it.
+    /// Returns the URL of the web console.
     String consoleUrl();
 
-    /// Of AMQP, `host:port`, with commas; empty if it has none: then orders go from service to service by calls.
+    /// Returns the AMQP addresses as comma-separated `host:port`. If empty, the services call each
+    /// other directly.
     default String amqpAddresses() {
         return "";
     }
 
-    /// Whether others answer while the one that was killed is away.
+    /// Whether other nodes keep serving while the killed node is down.
     default boolean survivesNodeLoss() {
         return false;
     }
 
-    /// SIGKILL to the server, or to the node of several that the clients talk to.
+    /// Sends SIGKILL to the server or, in a cluster, to the node that the clients are connected to.
     void kill();
 
-    /// Starts what was killed, on the same ports; returns when it answers.
+    /// Restarts the killed process on the same ports, and waits until it responds.
     void restart();
 
-    /// Eureka's URL at what was killed and started again.
+    /// Returns the Eureka URL of the restarted process.
     default String restartedUrl() {
         return eurekaUrl();
     }
 
-    /// How long a step may take before the demo gives up.
+    /// Returns the max time for one step before the demo fails.
     Duration stepTimeout();
 
     @Override
     void close();
 
-    /// Ids of the instances of `service` whose status is UP; empty if it has none.
+    /// Returns the ids of the instances of `service` whose status is UP.
     default Set<String> upInstances(String service) throws IOException, InterruptedException {
         return upInstances(eurekaUrl(), service);
     }
 
-    /// As the other, from one server of several.
+    /// Returns the ids of the UP instances according to the server at `url`.
     default Set<String> upInstances(String url, String service) throws IOException, InterruptedException {
         TestHttp.Response response = TestHttp.get(url + "apps/" + service);
         Set<String> up = new TreeSet<>();
@@ -77,7 +78,7 @@ interface RegistryUnderTest extends AutoCloseable {
         if (response.status() != 200) {
             throw new IOException("HTTP status " + response.status() + " from " + name());
         }
-        // In the answer's fixed order of fields an instance's id comes before its status.
+        // The response has a fixed field order, in which an instance's id precedes its status.
         String id = "";
         Matcher matcher = INSTANCE.matcher(response.body());
         while (matcher.find()) {
@@ -90,7 +91,7 @@ interface RegistryUnderTest extends AutoCloseable {
         return up;
     }
 
-    /// Sets the status that clients see, whatever the instance says of itself.
+    /// Overrides the status that clients see, regardless of the instance's own status.
     default void overrideStatus(String service, String instance, String status)
             throws IOException, InterruptedException {
         String url = eurekaUrl() + "apps/" + service + "/" + instance + "/status?value=" + status;
@@ -100,7 +101,7 @@ interface RegistryUnderTest extends AutoCloseable {
         }
     }
 
-    /// A Mainstay node.
+    /// A single Mainstay node.
     record SingleNode(NodeProcess node) implements RegistryUnderTest {
         static SingleNode start(Path java, List<String> flags, String classpath, Path home) {
             return new SingleNode(NodeProcess.start(java, flags, classpath, home));

@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Collects changes and checks of one telling of the story and prints them as tables.
+/// Collects the changes and checks of one scenario run, and prints them as tables.
 final class ScenarioReport {
     private final String libraryName;
     private final List<ChangeTiming> changes = new ArrayList<>();
@@ -13,7 +13,7 @@ final class ScenarioReport {
 
     private record Check(String description, boolean passed, String detail) {}
 
-    /// @param libraryName what they are, for people
+    /// @param libraryName the display name of the client library
     ScenarioReport(String libraryName) {
         this.libraryName = libraryName;
     }
@@ -26,7 +26,7 @@ final class ScenarioReport {
         checks.add(new Check(description, passed, detail));
     }
 
-    /// @param counts of orders, for people
+    /// @param counts the order counts, formatted for display
     void setOrderSummary(String counts) {
         orderSummary = counts;
     }
@@ -61,7 +61,7 @@ final class ScenarioReport {
         out.flush();
     }
 
-    /// What the columns of stock Eureka say, once for all tables.
+    /// Prints the explanation of the stock Eureka column, once for all tables.
     static void printFootnote(PrintStream out) {
         out.println(
                 """

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The shop's instances, each a Spring Cloud application in a JVM of its own.
+/// Runs the shop's instances, each a Spring Cloud application in its own JVM.
 final class ShopServices implements AutoCloseable {
     private final ClientLibrary library;
     private final RegistryUnderTest registry;
@@ -33,14 +33,14 @@ final class ShopServices implements AutoCloseable {
         return service;
     }
 
-    /// The instances that run, in the order of their start.
+    /// Returns the running instances in start order.
     List<DemoServiceProcess> running() {
         return services.stream().filter(service -> service.process().isAlive()).toList();
     }
 
     @Override
     public void close() {
-        // All at once: a service says good-bye to the registry and that takes it a moment.
+        // Stop them in parallel, because each service takes a moment to deregister.
         List<Thread> closing = new ArrayList<>();
         for (DemoServiceProcess service : running()) {
             closing.add(Thread.ofVirtual().start(service::close));

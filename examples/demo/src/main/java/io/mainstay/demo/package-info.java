@@ -1,9 +1,10 @@
-/// The demo: a node, a small shop of stock Spring Cloud services on it, which send orders through
-/// its queues, and a table of what happened.
+/// The demo: runs a node and a small shop of stock Spring Cloud services that send orders through
+/// its queues, injects faults, and prints a table of the results.
 ///
-/// [Demo] reads the options, [DemoScenario] is the order of events, [ShopServices] the services,
-/// [OrderLoadGenerator] the customers, [OrderLedger] what became of orders, [ScenarioReport] the
-/// table. The same story can be told on a Spring Eureka server, to compare.
+/// Start with [Demo], which parses the options. [DemoScenario] is the sequence of events,
+/// [ShopServices] runs the services, [OrderLoadGenerator] sends orders, [OrderLedger] reads their
+/// outcomes, and [ScenarioReport] prints the table. The same scenario can run against a Spring
+/// Eureka server for comparison.
 @NullMarked
 package io.mainstay.demo;
 

@@ -4,7 +4,8 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cloud.netflix.eureka.server.EnableEurekaServer;
 
-/// A Spring Eureka server as its guide describes it: one node that registers nowhere.
+/// A standalone Spring Eureka server, set up as in its guide: one node that does not register with
+/// a peer.
 @SpringBootApplication
 @EnableEurekaServer
 public class EurekaPeer {

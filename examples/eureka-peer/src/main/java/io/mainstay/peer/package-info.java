@@ -1,4 +1,5 @@
-/// The real Spring Eureka server, started beside Mainstay to compare answers and figures.
+/// The real Spring Eureka server, run next to Mainstay to compare responses and performance. Start
+/// with [EurekaPeer].
 @NullMarked
 package io.mainstay.peer;
 

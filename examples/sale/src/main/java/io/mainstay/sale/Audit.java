@@ -8,7 +8,9 @@ import java.sql.Statement;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Compares the databases of the services, when none of them runs: `java ... io.mainstay.sale.Audit FOLDER`. Prints a line for each rule, and exits with 1 if one does not hold.
+/// Checks the services' databases for consistency while no service is running: `java ...
+/// io.mainstay.sale.Audit DIRECTORY`. Prints one line per invariant, and exits with 1 if any is
+/// violated.
 public final class Audit {
 
     private final String folder;

@@ -14,13 +14,13 @@ import java.util.Map;
 
 import javax.sql.DataSource;
 
-/// Answers calls of a transaction's branches: each does its work once.
+/// Handles the calls of transaction branches behind a barrier, so that each does its work once.
 record Barriers(DataSource database) {
 
     static final ResponseEntity<Map<String, String>> DONE =
             ResponseEntity.ok(Map.of("result", "SUCCESS"));
 
-    /// What cannot be done, and will not be later.
+    /// A permanent business failure, which a retry cannot fix.
     static final class Impossible extends SQLException {
         private static final long serialVersionUID = 1;
 
@@ -43,9 +43,9 @@ record Barriers(DataSource database) {
         return ResponseEntity.status(status).body(Map.of("result", "FAILURE", "message", why));
     }
 
-    /// Changes rows; values are texts and numbers.
+    /// Runs an SQL update. The values are strings and numbers.
     ///
-    /// @return how many
+    /// @return the number of changed rows
     static int change(Connection connection, String sql, Object... values) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             for (int i = 0; i < values.length; i++) {

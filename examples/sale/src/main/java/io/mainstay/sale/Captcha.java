@@ -1,9 +1,10 @@
 package io.mainstay.sale;
 
-/// Stands before the way of orders. Put a service that knows people from programs in its place: a bean of this type goes before the sums.
+/// Protects the order path from bots. To use a real captcha service, define a bean of this type; it
+/// replaces the default, [Sums].
 public interface Captcha {
 
-    /// @param ticket says which question was asked; the client brings it back
+    /// @param ticket identifies the question; the client sends it back with its solution
     record Question(String text, String ticket) {}
 
     Question ask();

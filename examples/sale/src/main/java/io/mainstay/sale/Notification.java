@@ -14,7 +14,7 @@ import org.springframework.web.bind.annotation.RestController;
 import java.sql.SQLException;
 import java.util.Map;
 
-/// Tells buyers that they have paid.
+/// Notifies buyers of their successful payment.
 @RestController
 @ConditionalOnProperty(name = "spring.application.name", havingValue = "notification")
 class Notification {

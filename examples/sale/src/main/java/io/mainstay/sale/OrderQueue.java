@@ -18,7 +18,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Orders that are to be entered, and those whose time to pay is over. What is sent is confirmed on return, and may come twice.
+/// The queues for new orders and for orders whose payment deadline has passed. Sending waits for
+/// the publisher confirm; delivery is at least once.
 @Component
 @ConditionalOnProperty(name = "spring.application.name", havingValue = "order")
 class OrderQueue {
@@ -52,12 +53,12 @@ class OrderQueue {
         return new Declarables(QueueBuilder.durable(WISHES).build(), unpaid, later, due);
     }
 
-    /// @return whether the order is on its way
+    /// @return whether the broker confirmed the order
     boolean wish(String order) throws InterruptedException {
         return sent("", WISHES, order, 0);
     }
 
-    /// Looks at the order when its time is over.
+    /// Schedules a check of the order for its payment deadline.
     void remind(String order) throws InterruptedException {
         if (!sent(UNPAID, "", order, terms.payWithinMs())) {
             throw new IllegalStateException("nobody has confirmed " + order);

@@ -22,7 +22,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 
-/// The way of an order:
+/// The state transitions of an order:
 ///
 /// ```
 /// WISHED -> OPEN <-> PAYING -> PAID
@@ -57,7 +57,8 @@ class OrderStates {
         queue.remind(order);
     }
 
-    /// If this process dies between both steps a piece stays unsold. It is never sold twice: the stock has the last word.
+    /// If this process dies between the two steps, one item stays unsold. No item is sold twice,
+    /// because the stock service is authoritative.
     @RabbitListener(queues = OrderQueue.UNPAID)
     void expire(String order) throws InterruptedException {
         if (jdbc.update("update orders set state = 'GONE' where id = ? and state = 'OPEN'", order)
@@ -66,7 +67,7 @@ class OrderStates {
         }
     }
 
-    /// Orders that are not decided.
+    /// Counts the orders that are neither paid nor expired.
     @GetMapping("/branch/undecided")
     Map<String, Integer> undecided() {
         Integer open =
@@ -104,7 +105,7 @@ class OrderStates {
                 .isEmpty();
     }
 
-    /// The buyer is told if and only if this is committed, whoever dies when.
+    /// The buyer is notified if and only if this commits, regardless of crashes.
     @PostMapping("/branch/close-order")
     ResponseEntity<Map<String, String>> close(
             HttpServletRequest call, @RequestBody Purchase purchase)
@@ -139,7 +140,8 @@ class OrderStates {
                 : Barriers.no(409, "it was not committed");
     }
 
-    /// Its time may have passed while it was held, so it is looked at again.
+    /// The payment deadline may have passed while the order was held, so another check is
+    /// scheduled.
     @PostMapping("/branch/release-order")
     ResponseEntity<Map<String, String>> release(
             HttpServletRequest call, @RequestBody Purchase purchase)

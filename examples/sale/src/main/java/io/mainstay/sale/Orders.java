@@ -20,12 +20,13 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Takes orders: one for each buyer, as many as there are pieces. Most people are told within a moment that there is none left, by this process alone.
+/// Accepts one order per buyer while items are left. Most buyers get an immediate "sold out" from
+/// this process, without a remote call.
 @RestController
 @ConditionalOnProperty(name = "spring.application.name", havingValue = "order")
 class Orders {
 
-    /// So many orders are taken at a time. Hundreds at once would be no quicker, and each needs connections.
+    /// Max orders processed concurrently. Hundreds would be no faster, and each needs connections.
     private static final int AT_ONCE = 24;
 
     private static final long PATIENCE_MS = 5_000;
@@ -45,7 +46,8 @@ class Orders {
                 "create table if not exists orders (id varchar(80) primary key, buyer varchar(600) not null, state varchar(20) not null)");
     }
 
-    /// Whoever was in the middle when this process died gets an order, too: whether there is a piece for it the stock says when it is paid.
+    /// Resumes the orders that were in progress when this process died. The stock service decides
+    /// at payment time whether an item is left for them.
     @EventListener(ApplicationReadyEvent.class)
     void goOn() throws InterruptedException {
         for (String order :
@@ -106,7 +108,8 @@ class Orders {
             return wished ? ResponseEntity.accepted().body(Map.of("order", order)) : later();
         } finally {
             if (!wished) {
-                // Nobody would open it. A piece that was taken from the counter stays unsold.
+                // The order was not queued, so it would never be opened. An item already taken from
+                // the counter stays unsold.
                 jdbc.update("delete from orders where id = ? and state = 'WISHED'", order);
             }
         }

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Takes money for an order, if the order, a piece and the money are there together.
+/// Charges for an order in one TCC transaction, which reserves the order, an item and the money.
 @RestController
 @ConditionalOnProperty(name = "spring.application.name", havingValue = "payment")
 class Payment {
@@ -49,7 +49,7 @@ class Payment {
                 "create table if not exists payment (id varchar(200) primary key, order_id varchar(80) not null, cents bigint not null, state varchar(20) not null)");
     }
 
-    /// Answers when all have said yes; a moment later it has happened everywhere.
+    /// Responds once all branches have reserved; they are confirmed shortly afterwards.
     @PostMapping("/payments")
     ResponseEntity<Map<String, String>> pay(@RequestBody Purchase purchase) {
         String json =
@@ -68,7 +68,7 @@ class Payment {
         }
     }
 
-    /// Ids and numbers of cards have letters and digits only.
+    /// Ids and card numbers contain only letters and digits.
     private static String plain(String text) {
         return text.replaceAll("[^A-Za-z0-9]", "");
     }

@@ -5,15 +5,16 @@ import io.mainstay.client.lock.LockClient;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.stereotype.Component;
 
-/// What is left to be ordered, by a counter of the node. It turns most people away before a database hears of them; the stock has the last word.
+/// Tracks the items left to order in a counter on the node. It rejects most buyers before they
+/// reach a database; the stock service is authoritative.
 @Component
 @ConditionalOnProperty(name = "spring.application.name", havingValue = "order")
 class Pieces {
 
-    /// Known products. Who makes up ids costs no look into a database.
+    /// The Bloom filter of known products, so that made-up ids cause no database query.
     private static final String FILTER = "sale.products";
 
-    /// After an answer that nothing is left, so long nobody asks again: a piece may come back.
+    /// The time for which "sold out" is cached. It is short, because an item may be returned.
     private static final long SOLD_OUT_MS = 500;
 
     private final Terms terms;
@@ -29,12 +30,12 @@ class Pieces {
         return node.mayKnow(FILTER, product);
     }
 
-    /// Whether the last piece went a moment ago, as this process knows.
+    /// Whether this process recently found the counter at zero.
     boolean areGone() {
         return System.currentTimeMillis() < soldOutUntilMs;
     }
 
-    /// @return whether there was one
+    /// @return whether an item was available
     boolean takeOne() throws InterruptedException {
         boolean taken = node.take(terms.counter(), -1, 0).isPresent();
         if (!taken) {

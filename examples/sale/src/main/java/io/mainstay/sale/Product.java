@@ -11,7 +11,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 import java.util.Map;
 
-/// What is sold, since when, and the way of orders for who has waited.
+/// Serves the product and the opening time, and reveals the order path once the sale is open.
 @RestController
 @ConditionalOnProperty(name = "spring.application.name", havingValue = "product")
 class Product {
@@ -32,7 +32,7 @@ class Product {
                         .orElse(terms.opensAtMs());
     }
 
-    /// Sets another time. The gateway has no way here.
+    /// Changes the opening time. The gateway has no route to this endpoint.
     @PostMapping("/branch/opening")
     void open(@RequestParam("in-ms") long inMs) {
         long atMs = System.currentTimeMillis() + inMs;
@@ -64,7 +64,7 @@ class Product {
         if (!captcha.isRight(ticket, answer)) {
             return ResponseEntity.status(403).body(Map.of("message", "That was not right."));
         }
-        // Below the gateway's address, as the page is.
+        // Relative to the gateway's address, like the page.
         return ResponseEntity.ok(
                 Map.of("path", terms.way().substring(1) + "?product=" + terms.product()));
     }

@@ -1,7 +1,7 @@
 package io.mainstay.sale;
 
-/// What is paid.
+/// A payment request.
 ///
-/// @param order its id
-/// @param card its number: one that ends in an odd digit is refused
+/// @param order the order id
+/// @param card the card number; a number that ends in an odd digit is declined
 public record Purchase(String order, String card) {}

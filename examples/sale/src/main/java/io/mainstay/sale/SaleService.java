@@ -15,7 +15,7 @@ import java.sql.SQLException;
 
 import javax.sql.DataSource;
 
-/// The application. Its name (`--spring.application.name`) is the part that it plays.
+/// The application's entry point. `--spring.application.name` selects the service to run.
 @SpringBootApplication
 @EnableConfigurationProperties(Terms.class)
 public class SaleService {
@@ -29,7 +29,7 @@ public class SaleService {
         return TransactionClient.to(terms.transactions());
     }
 
-    /// Counters and filters of the node.
+    /// The client for the node's counters and Bloom filters.
     @Bean
     LockClient counters(Terms terms) {
         return LockClient.of(URI.create(terms.node()), Credentials.NONE);

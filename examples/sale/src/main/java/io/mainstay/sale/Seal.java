@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Words that only who knows the secret can make.
+/// Creates HMAC tokens, which cannot be forged without the secret.
 final class Seal {
 
     private static final String ALGORITHM = "HmacSHA256";

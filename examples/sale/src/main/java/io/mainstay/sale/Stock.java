@@ -14,7 +14,8 @@ import org.springframework.web.bind.annotation.RestController;
 import java.sql.SQLException;
 import java.util.Map;
 
-/// The pieces that there are. Its table is the truth: the counter in front of it only turns most people away sooner.
+/// Manages the items in stock. Its table is the source of truth; the counter in front of it only
+/// rejects most buyers earlier.
 @RestController
 @ConditionalOnProperty(name = "spring.application.name", havingValue = "stock")
 class Stock {

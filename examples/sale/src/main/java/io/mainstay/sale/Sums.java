@@ -2,7 +2,8 @@ package io.mainstay.sale;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Asks for a sum. Nothing is kept: the ticket has the time and a seal of the right answer.
+/// A captcha that poses an addition. Stateless: the ticket contains the time and an HMAC of the
+/// correct result.
 final class Sums implements Captcha {
 
     private static final int HIGHEST = 9;

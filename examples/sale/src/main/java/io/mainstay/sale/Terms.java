@@ -2,16 +2,16 @@ package io.mainstay.sale;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
-/// What the services agree on: `sale.*`.
+/// The settings shared by all services: `sale.*`.
 ///
-/// @param node address of the node's admin API
-/// @param transactions address of its API for transactions
-/// @param amount pieces that there are
-/// @param cents for one
-/// @param opensAtMs Unix time
-/// @param secret hides the way of orders
-/// @param payWithinMs an order that is not paid by then gives its piece back
-/// @param forgetful the stock forgets to give back what was not bought
+/// @param node the address of the node's admin API
+/// @param transactions the address of the node's transaction API
+/// @param amount the number of items in stock
+/// @param cents the price of one item
+/// @param opensAtMs the opening time, in Unix ms
+/// @param secret the key from which the secret order path is derived
+/// @param payWithinMs the payment deadline, after which an unpaid order releases its item
+/// @param forgetful plants a bug: the stock service does not release cancelled reservations
 @ConfigurationProperties("sale")
 public record Terms(
         String node,
@@ -24,12 +24,12 @@ public record Terms(
         long payWithinMs,
         boolean forgetful) {
 
-    /// Where orders of the product are taken once the sale is open.
+    /// Returns the secret path that accepts orders for the product once the sale is open.
     String way() {
         return "/orders/" + Seal.of(secret, "way of " + product);
     }
 
-    /// The counter of what is left to be ordered.
+    /// Returns the name of the counter of items left to order.
     String counter() {
         return "sale." + product;
     }

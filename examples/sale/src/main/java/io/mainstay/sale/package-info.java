@@ -1,10 +1,11 @@
-/// A flash sale as stock Spring Boot services, each with a database of its own: product, order, stock, payment and notification, which one an application is says its name.
+/// A flash sale built from stock Spring Boot services, each with its own database: product, order,
+/// stock, payment and notification. The application name selects the service.
 ///
 /// ```
-/// buyers -> gateway -> product      the page, the captcha, the hidden way of orders
-///                   -> order        one piece from the counter -> queue -> an order that waits for its money
-///                   -> payment      TCC: stock, order and payment, all or none
-///                         order     the message that follows it -> notification
+/// buyers -> gateway -> product      the page, the captcha, the secret order path
+///                   -> order        decrement the counter -> queue -> an order awaiting payment
+///                   -> payment      TCC across stock, order and payment
+///                         order     transactional message -> notification
 /// ```
 /// Start with [SaleService].
 @NullMarked

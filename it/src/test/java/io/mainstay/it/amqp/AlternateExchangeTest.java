@@ -12,7 +12,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// Where messages go that an exchange has no queue for.
+/// Tests alternate exchanges, which receive the messages that an exchange cannot route.
 @AmqpTest
 class AlternateExchangeTest {
 

@@ -7,8 +7,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// A class of tests that share one broker with all others of their kind. Each test gets an
-/// [AmqpTestContext], which is closed after it.
+/// Marks a test class that shares one broker with all other classes so marked. Each test gets an
+/// [AmqpTestContext], which is closed afterwards.
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(SharedBrokerExtension.class)

@@ -17,10 +17,11 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// What one test does with the broker. Names are its own; what it made under them is deleted afterwards.
+/// Gives one test its broker connections and unique queue and exchange names. Deletes those queues
+/// and exchanges after the test.
 final class AmqpTestContext implements AutoCloseable {
 
-    /// For whatever shall happen at all.
+    /// The timeout for anything that is expected to happen.
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final AtomicInteger NUMBERS = new AtomicInteger();
@@ -39,33 +40,34 @@ final class AmqpTestContext implements AutoCloseable {
         return broker;
     }
 
-    /// A connection that is closed after the test.
+    /// Opens a connection that is closed after the test.
     Connection connect() throws IOException, TimeoutException {
         Connection connection = broker.factory().newConnection();
         connections.add(connection);
         return connection;
     }
 
-    /// A channel on a connection of its own.
+    /// Opens a channel on a new connection.
     Channel channel() throws IOException, TimeoutException {
         return connect().createChannel();
     }
 
-    /// A channel in confirm mode. A count that is asked for on RabbitMQ may overtake a message that is not confirmed yet.
+    /// Opens a channel in confirm mode. On RabbitMQ, a request for a message count may overtake an
+    /// unconfirmed message.
     Channel confirmChannel() throws IOException, TimeoutException {
         Channel channel = channel();
         channel.confirmSelect();
         return channel;
     }
 
-    /// A name that no other test has, for a queue.
+    /// Returns a queue name that no other test uses.
     String queueName() {
         String name = "it-queue-" + RUN + "-" + NUMBERS.incrementAndGet();
         queues.add(name);
         return name;
     }
 
-    /// A name that no other test has, for an exchange.
+    /// Returns an exchange name that no other test uses.
     String exchangeName() {
         String name = "it-exchange-" + RUN + "-" + NUMBERS.incrementAndGet();
         exchanges.add(name);
@@ -102,14 +104,15 @@ final class AmqpTestContext implements AutoCloseable {
         return queue;
     }
 
-    /// Sends persistent text to a queue.
+    /// Sends persistent text messages to a queue.
     static void send(Channel channel, String queue, String... texts) throws IOException {
         for (String text : texts) {
             publish(channel, "", queue, MessageProperties.MINIMAL_PERSISTENT_BASIC, text);
         }
     }
 
-    /// Sends persistent text and waits until it is in the queue. The channel must be in confirm mode.
+    /// Sends persistent text messages and waits for their confirms. The channel must be in confirm
+    /// mode.
     static void sendConfirmed(Channel channel, String queue, String... texts) throws Exception {
         send(channel, queue, texts);
         channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
@@ -121,7 +124,7 @@ final class AmqpTestContext implements AutoCloseable {
         channel.basicPublish(exchange, key, properties, bytes(text));
     }
 
-    /// Takes the next message and acknowledges it; waits for it.
+    /// Waits for the next message and gets it with auto-ack.
     static GetResponse take(Channel channel, String queue) {
         return Conditions.awaitValue("a message in " + queue, TIMEOUT, () -> channel.basicGet(queue, true));
     }
@@ -130,7 +133,7 @@ final class AmqpTestContext implements AutoCloseable {
         return text(take(channel, queue));
     }
 
-    /// All that is ready now, acknowledged.
+    /// Gets all messages that are ready now, with auto-ack.
     static List<String> drain(Channel channel, String queue) throws IOException {
         List<String> texts = new ArrayList<>();
         for (GetResponse got = channel.basicGet(queue, true);
@@ -141,7 +144,7 @@ final class AmqpTestContext implements AutoCloseable {
         return texts;
     }
 
-    /// Messages that are ready.
+    /// Returns the number of ready messages.
     static int readyCount(Channel channel, String queue) throws IOException {
         return channel.queueDeclarePassive(queue).getMessageCount();
     }
@@ -180,7 +183,8 @@ final class AmqpTestContext implements AutoCloseable {
         void run(Channel channel) throws IOException;
     }
 
-    /// On a channel of its own, which an exclusive queue that is not gone yet closes.
+    /// Uses a separate channel, because an exclusive queue that still exists makes the broker close
+    /// it.
     private static void runIgnoringFailure(Connection cleaner, Step step) throws IOException {
         Channel channel = cleaner.createChannel();
         try {

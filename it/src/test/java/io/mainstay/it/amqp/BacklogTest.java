@@ -8,7 +8,7 @@ import com.rabbitmq.client.MessageProperties;
 
 import org.junit.jupiter.api.Test;
 
-/// A queue that nobody reads for a while.
+/// Tests a queue that has no consumer for a while.
 @AmqpTest
 class BacklogTest {
     private static final int MESSAGES = Boolean.getBoolean("mainstay.long") ? 100_000 : 30_000;

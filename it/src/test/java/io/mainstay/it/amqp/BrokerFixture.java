@@ -18,24 +18,25 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/// The broker that the tests talk to: a node of ours, or the one that [#ADDRESS] names.
+/// The broker under test: a Mainstay node, or the broker that [#ADDRESS] names.
 final class BrokerFixture implements AutoCloseable {
 
-    /// System property with `host:port` of a broker to test in place of a node; with several of them, separated by commas, connections go to one after the other. With
-    /// [#CLUSTER] they go to three nodes that are started for it.
+    /// The system property with the `host:port` of a broker to test instead of a node. Several
+    /// comma-separated addresses are used round-robin. The value [#CLUSTER] starts three nodes and
+    /// uses those.
     static final String ADDRESS = "mainstay.it.amqp";
 
     private static final String CLUSTER = "cluster";
 
     private final String host;
 
-    /// Of the nodes in turn.
+    /// The nodes' ports, used round-robin.
     private final List<Integer> ports;
 
     private final AtomicInteger nextPort = new AtomicInteger();
     private final @Nullable NodeProcess node;
 
-    /// Of nodes that are the broker's own.
+    /// The directory of the nodes, if this fixture started them.
     private final @Nullable Path home;
 
     private final @Nullable ThreeNodeCluster cluster;
@@ -77,7 +78,7 @@ final class BrokerFixture implements AutoCloseable {
         return new BrokerFixture("127.0.0.1", List.of(node.amqpPort()), node, home, null);
     }
 
-    /// A node of the test's own.
+    /// Wraps a node that the test started itself.
     static BrokerFixture of(NodeProcess node) {
         return new BrokerFixture("127.0.0.1", List.of(node.amqpPort()), node, null, null);
     }
@@ -86,12 +87,13 @@ final class BrokerFixture implements AutoCloseable {
         return ports.getFirst() != 0;
     }
 
-    /// False: another broker is tested, whose state and process are not ours.
+    /// Returns false for an external broker, whose state and process the tests do not control.
     boolean isMainstay() {
         return node != null;
     }
 
-    /// Whether what a channel has no room for may wait at its own node, and not in its queue.
+    /// Returns whether there are several nodes. Messages beyond a channel's prefetch may then wait
+    /// on the channel's node instead of in their queue.
     boolean isCluster() {
         return ports.size() > 1;
     }
@@ -104,12 +106,13 @@ final class BrokerFixture implements AutoCloseable {
         return ports.get(nextPort.getAndIncrement() % ports.size());
     }
 
-    /// What our node tells Prometheus.
+    /// Returns the node's Prometheus metrics.
     String metrics() throws Exception {
         return TestHttp.get(Objects.requireNonNull(node).httpUrl() + "/metrics").body();
     }
 
-    /// As `guest`, without recovery: what breaks shall be seen.
+    /// Returns a factory that connects as `guest`. Automatic recovery is off, so that failures are
+    /// visible.
     ConnectionFactory factory() {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHandshakeTimeout((int) AmqpTestContext.TIMEOUT.toMillis());
@@ -119,7 +122,7 @@ final class BrokerFixture implements AutoCloseable {
         return factory;
     }
 
-    /// Kills a node of ours and removes what it wrote.
+    /// Kills the nodes that this fixture started and deletes their data.
     @Override
     public void close() {
         if (home == null) {

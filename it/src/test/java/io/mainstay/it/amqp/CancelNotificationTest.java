@@ -6,7 +6,7 @@ import com.rabbitmq.client.Channel;
 
 import org.junit.jupiter.api.Test;
 
-/// Consumers whose queue goes are told.
+/// Tests that consumers are notified when their queue is deleted.
 @AmqpTest
 class CancelNotificationTest {
 

@@ -17,7 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// The headers CC and BCC: further routing keys.
+/// Tests the `CC` and `BCC` headers, which add routing keys.
 @AmqpTest
 class CcAndBccHeadersTest {
 

@@ -19,12 +19,12 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Publisher confirms and the return of messages that no queue takes.
+/// Tests publisher confirms and the return of unroutable messages.
 @AmqpTest
 class ConfirmsTest {
     private static final BasicProperties PERSISTENT = MessageProperties.MINIMAL_PERSISTENT_BASIC;
 
-    /// What a publisher was told, in order.
+    /// Records the confirms that a publisher receives, in order.
     private static final class ConfirmRecorder implements ConfirmListener {
         final List<String> events = new CopyOnWriteArrayList<>();
         final ConcurrentSkipListSet<Long> acked = new ConcurrentSkipListSet<>();

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// What both sides agree on before the first channel.
+/// Tests the connection handshake and the values that it negotiates.
 @AmqpTest
 class ConnectionsTest {
 
@@ -88,7 +88,7 @@ class ConnectionsTest {
         }
     }
 
-    /// All that comes until the broker ends the connection, politely or not.
+    /// Reads until the broker closes or resets the connection.
     private static byte[] readUntilClosed(Socket socket) throws IOException {
         ByteArrayOutputStream rest = new ByteArrayOutputStream();
         try {
@@ -98,7 +98,7 @@ class ConnectionsTest {
                 rest.write(b);
             }
         } catch (SocketException reset) {
-            // What we sent and it did not read makes the close a reset.
+            // The close becomes a TCP reset if the broker has not read everything we sent.
         }
         return rest.toByteArray();
     }
@@ -138,7 +138,8 @@ class ConnectionsTest {
         factory.setRequestedHeartbeat(3);
         try (Connection quiet = factory.newConnection();
                 Socket silent = new Socket(broker.host(), broker.port())) {
-            // It says nothing but the header: the handshake has a time limit, of several intervals.
+            // This client sends only the protocol header. The handshake times out after several
+            // heartbeat intervals.
             silent.setSoTimeout((int) AmqpTestContext.TIMEOUT.toMillis());
             silent.getOutputStream().write(new byte[] {'A', 'M', 'Q', 'P', 0, 0, 9, 1});
             assertThat(readUntilClosed(silent)).as("what the broker began with").isNotEmpty();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Map;
 
-/// Consumers that are served first.
+/// Tests that consumers with a higher priority are served first.
 @AmqpTest
 class ConsumerPrioritiesTest {
 

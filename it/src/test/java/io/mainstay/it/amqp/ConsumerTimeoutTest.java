@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.Map;
 
-/// What happens to a consumer that never acknowledges.
+/// Tests the timeout for a consumer that never acknowledges.
 @AmqpTest
 class ConsumerTimeoutTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -53,7 +53,7 @@ class ConsumerTimeoutTest {
         RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         AmqpTestContext.send(channel, queue, "a");
         channel.basicAck(inbox.next().getEnvelope().getDeliveryTag(), false);
-        // One that is late shows that the time of the other queue has passed as well.
+        // The timeout of a second consumer proves that the first queue's timeout has passed too.
         RecordingConsumer late = RecordingConsumer.on(stuck, clock);
         AmqpTestContext.send(channel, clock, "x");
         late.next();

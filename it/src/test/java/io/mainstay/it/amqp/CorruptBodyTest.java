@@ -21,7 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The disk gives back other bytes than were written, under a node that runs.
+/// Tests a running node whose disk returns different bytes than were written.
 class CorruptBodyTest {
     private static final String QUEUE = "damaged";
     private static final int MESSAGES = 200;
@@ -66,7 +66,7 @@ class CorruptBodyTest {
         }
     }
 
-    /// One at a time: each in an entry of its own.
+    /// Publishes one message at a time, so that each has its own log entry.
     private static void publish(BrokerFixture broker) throws Exception {
         try (Connection connection = broker.factory().newConnection()) {
             Channel channel = connection.createChannel();
@@ -76,7 +76,7 @@ class CorruptBodyTest {
                 AmqpTestContext.send(channel, QUEUE, text(i));
                 channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
             }
-            // What was published lately is in memory, up to 64 MiB of it.
+            // Evict the messages from memory, where the node keeps the last 64 MiB published.
             channel.queueDeclare("others", true, false, false, null);
             for (int i = 0; i < 100; i++) {
                 channel.basicPublish("", "others", null, new byte[1 << 20]);

@@ -16,11 +16,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Where rejected, expired and surplus messages go, and what they tell of their past.
+/// Tests the dead-lettering of rejected, expired and overflowing messages, and the headers that
+/// record their history.
 @AmqpTest
 class DeadLettersTest {
 
-    /// A queue whose dead letters go to another one through the default exchange.
+    /// Declares a queue that dead-letters to `target` through the default exchange.
     private static String queueTo(
             AmqpTestContext amqp, Channel channel, String target, Map<String, Object> more) throws Exception {
         Map<String, Object> arguments = new HashMap<>(more);
@@ -169,7 +170,7 @@ class DeadLettersTest {
         }
         GetResponse got = AmqpTestContext.take(channel, work);
         assertThat(deaths(got)).hasSize(2);
-        // The latest kind of death is the first.
+        // The most recent reason comes first.
         assertThat(deaths(got).get(0).get("reason")).hasToString("expired");
         assertThat(deaths(got).get(0).get("count")).isEqualTo(3L);
         assertThat(deaths(got).get(1).get("reason")).hasToString("rejected");

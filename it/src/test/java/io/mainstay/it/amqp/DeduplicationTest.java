@@ -20,7 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Messages with the headers `x-deduplication-publisher` and `x-deduplication-sequence`: a queue takes each once.
+/// Tests that a queue accepts a message with the headers `x-deduplication-publisher` and
+/// `x-deduplication-sequence` only once.
 @AmqpTest
 class DeduplicationTest {
 
@@ -85,7 +86,8 @@ class DeduplicationTest {
         channel.basicPublish("", queue, properties(headers), AmqpTestContext.bytes("m"));
         GetResponse got = AmqpTestContext.take(channel, queue);
         assertThat(got.getProps().getHeaders()).containsOnlyKeys("x-mine");
-        // So who passes it on with its headers does not publish in the name of another.
+        // So a consumer that republishes it with its headers does not impersonate the original
+        // publisher.
         channel.basicPublish("", queue, got.getProps(), got.getBody());
         assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("m");
     }
@@ -134,7 +136,8 @@ class DeduplicationTest {
                 amqp.exchange(channel, "x-delayed-message", Map.of("x-delayed-type", "fanout"));
         String queue = amqp.boundQueue(channel, exchange, "");
         for (int round = 0; round < 2; round++) {
-            // Far apart, so that the second one is far ahead when the first is due.
+            // The sequence numbers are far apart, so that the second is far ahead when the first is
+            // due.
             delayed(channel, exchange, "orders", 1, 30_000);
             delayed(channel, exchange, "orders", 10_000, 100);
             delayed(channel, exchange, "orders", 1, 30_000);
@@ -157,7 +160,8 @@ class DeduplicationTest {
         assertThat(AmqpTestContext.readyCount(channel, queue)).isZero();
     }
 
-    /// A message that dies twice is two letters, whatever its publisher said when it published.
+    /// A message that is dead-lettered twice yields two dead letters, whatever its deduplication
+    /// headers were.
     @Test
     void deadLettersAreNotTakenForDuplicates(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.confirmChannel();
@@ -187,7 +191,7 @@ class DeduplicationTest {
         publish(channel, "", queue, "orders", 1);
         assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isTrue();
         assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("orders 1");
-        // What was just taken counts for a moment more.
+        // A message that was just consumed counts against the limit for a moment longer.
         Conditions.await(
                 "the refused number is taken",
                 AmqpTestContext.TIMEOUT,

@@ -21,7 +21,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Exchanges of type `x-delayed-message`, as RabbitMQ's plug-in has them (Debian's package has not).
+/// Tests exchanges of type `x-delayed-message`, as defined by RabbitMQ's plugin. Debian's RabbitMQ
+/// package lacks that plugin.
 @AmqpTest
 class DelayedMessagesTest {
 
@@ -55,7 +56,7 @@ class DelayedMessagesTest {
         String exchange = exchange(amqp, channel, "direct");
         String queue = amqp.boundQueue(channel, exchange, "k");
         RecordingConsumer inbox = RecordingConsumer.on(channel, queue, true, Map.of());
-        // So that all times begin at once.
+        // A transaction makes all delays start at the same time.
         channel.txSelect();
         publish(channel, exchange, 1_500, "last");
         publish(channel, exchange, AN_HOUR_MS, "never");
@@ -71,7 +72,7 @@ class DelayedMessagesTest {
         Channel channel = amqp.confirmChannel();
         String exchange = exchange(amqp, channel, "fanout");
         RecordingConsumer inbox = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, ""), true, Map.of());
-        // Typed as clients send them: integers, text, a fraction.
+        // The types that clients send: integers, a string and fractions.
         List<Object> delays = List.of(100, 200L, (short) 300, "400", 500.9d, 600.0f);
         List<Object> negated = List.of(-100, -200L, (short) -300, -400L, -500L, -600L);
         long begun = System.currentTimeMillis();
@@ -116,7 +117,7 @@ class DelayedMessagesTest {
         Channel channel = amqp.confirmChannel();
         String exchange = exchange(amqp, channel, "topic");
         String early = amqp.boundQueue(channel, exchange, "a.*");
-        // Longer than all that follows takes, with any pause.
+        // Longer than the rest of the test takes, pauses included.
         BasicProperties copied =
                 headers(Map.of("x-delay", 8_000, "CC", List.of("x.y"), "BCC", List.of("z.z")));
         String front = amqp.exchange(channel, "fanout");
@@ -216,7 +217,7 @@ class DelayedMessagesTest {
         RecordingConsumer inbox = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, "k"), true, Map.of());
         int count = 20_000;
         Random random = new Random(7);
-        // Far enough apart that it does not matter when each is published.
+        // Far enough in the future that the publish time of each message does not matter.
         long base = System.currentTimeMillis() + 4_000;
         Map<String, Long> due = new HashMap<>();
         for (int i = 0; i < count; i++) {
@@ -242,7 +243,7 @@ class DelayedMessagesTest {
         Channel channel = amqp.confirmChannel();
         String exchange = exchange(amqp, channel, "direct");
         String queue = amqp.boundQueue(channel, exchange, "k");
-        // Longer than any pause before it is deleted.
+        // Longer than any pause before the exchange is deleted.
         publish(channel, exchange, 6_000, "of the first exchange");
         channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         channel.exchangeDelete(exchange);

@@ -27,12 +27,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What waits at a delayed exchange while its node is killed.
+/// Tests that messages pending in a delayed exchange survive a kill of the node.
 class DelayedRestartTest {
 
     private static final long AN_HOUR_MS = 3_600_000;
 
-    /// More than stay in the heap.
+    /// More messages than the node keeps on the heap.
     private static final int DUE_LATER = 20_000;
 
     private static final int DUE_SOON = 5_000;
@@ -107,13 +107,13 @@ class DelayedRestartTest {
                     try {
                         channel.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
                     } catch (IOException | ShutdownSignalException killed) {
-                        // It comes again from the next node.
+                        // The message is redelivered after the restart.
                     }
                 },
                 tag -> {});
     }
 
-    /// What RabbitMQ's management API says.
+    /// Returns the number of delayed messages that the RabbitMQ management API reports.
     private static long delayedCount(NodeProcess node) throws Exception {
         String guest = Base64.getEncoder().encodeToString("guest:guest".getBytes());
         HttpRequest request =

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
-/// Requests whose answers come without a queue.
+/// Tests direct reply-to, which delivers responses without a reply queue.
 @AmqpTest
 class DirectReplyToTest {
     private static final String REPLY_TO = "amq.rabbitmq.reply-to";
@@ -76,7 +76,7 @@ class DirectReplyToTest {
         }
         client.close();
         server.terminateMainloop();
-        // It would wait for the next request.
+        // Otherwise the loop would wait for the next request.
         loop.interrupt();
         assertThat(loop.join(AmqpTestContext.TIMEOUT)).as("the server ended").isTrue();
     }

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.util.Map;
 
-/// RabbitMQ's codes, and whether they end a channel or the connection. Others stand beside their features.
+/// Tests RabbitMQ's reply codes, and whether each closes the channel or the connection.
+/// Feature-specific errors are tested with their features.
 @AmqpTest
 class ErrorsTest {
 
@@ -144,7 +145,7 @@ class ErrorsTest {
                 .isInstanceOf(IOException.class);
         AmqpTestContext.send(good, queue, "m");
         assertThat(inbox.nextText()).isEqualTo("m");
-        // Its number may be used again.
+        // The closed channel's number can be reused.
         int number = bad.getChannelNumber();
         Channel again =
                 Conditions.awaitValue(

@@ -34,8 +34,9 @@ import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
-/// An outbox, a queue and a consumer with its own table, and SIGKILL of the node in between: each row is in the queue once and in order, although many are
-/// sent again, and does its work once, although some are delivered again.
+/// Tests an outbox, a queue and an idempotent consumer while the node is killed with SIGKILL. Each
+/// row is enqueued once and in order, although many are resent. Each is processed once, although
+/// some are redelivered.
 class ExactlyOnceTest {
 
     private static final int KILLS = Boolean.getBoolean("mainstay.long") ? 30 : 2;
@@ -110,7 +111,7 @@ class ExactlyOnceTest {
         }
     }
 
-    /// As an application does that is started again whenever it ends.
+    /// Publishes like an application that is restarted whenever it fails.
     private static void publish(ConnectionFactory broker, DataSource database) {
         OutboxPublisher publisher = new OutboxPublisher(database, broker, EXCHANGE, "shop");
         while (number(database, "select count(*) from outbox where not sent") > 0) {
@@ -145,7 +146,8 @@ class ExactlyOnceTest {
         }
     }
 
-    /// Until the next try, so that the node has the processor while it starts; not if the thread is interrupted.
+    /// Backs off before a retry, to leave the CPU to the starting node. Returns at once if the
+    /// thread is interrupted.
     private static void pause() {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
@@ -163,7 +165,8 @@ class ExactlyOnceTest {
         }
     }
 
-    /// Its marks are lost, as with a backup of the database that is restored.
+    /// Clears some `sent` marks, as restoring a database backup would, and publishes those rows
+    /// again.
     private static void sendSomeAgain(ConnectionFactory broker, DataSource database)
             throws Exception {
         run(database, "update outbox set sent = false where id > %d".formatted(ROWS - 100));

@@ -7,7 +7,7 @@ import com.rabbitmq.client.MessageProperties;
 
 import org.junit.jupiter.api.Test;
 
-/// Exchanges that are bound to exchanges.
+/// Tests exchange-to-exchange bindings.
 @AmqpTest
 class ExchangeToExchangeTest {
 

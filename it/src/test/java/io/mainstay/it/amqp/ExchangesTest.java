@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 import java.util.Map;
 
-/// Which queues each type of exchange finds, and the life of exchanges.
+/// Tests the routing of each exchange type, and the lifecycle of exchanges.
 @AmqpTest
 class ExchangesTest {
     private static final BasicProperties PLAIN = MessageProperties.MINIMAL_BASIC;

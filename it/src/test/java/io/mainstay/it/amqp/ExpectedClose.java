@@ -10,9 +10,9 @@ import io.mainstay.testkit.Conditions;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/// What the broker closed and why.
+/// A channel or connection close that a test expects from the broker.
 ///
-/// @param connection the whole connection, not only a channel
+/// @param connection whether the whole connection is closed, not only a channel
 /// @param code RabbitMQ's reply code
 record ExpectedClose(boolean connection, int code, String text) {
 
@@ -24,12 +24,13 @@ record ExpectedClose(boolean connection, int code, String text) {
         return new ExpectedClose(true, code, text);
     }
 
-    /// Runs what the broker refuses and waits until it has closed the channel or its connection.
+    /// Runs a call that the broker rejects, and waits until the broker has closed the channel or
+    /// its connection.
     static void verify(ExpectedClose expected, Channel channel, ThrowingCallable refused) {
         try {
             refused.call();
         } catch (Throwable thrown) {
-            // Calls that wait for an answer throw, others do not: what counts is why it was closed.
+            // Only synchronous calls throw. The close reason is checked below in either case.
         }
         Conditions.await("the channel to be closed", AmqpTestContext.TIMEOUT, () -> !channel.isOpen());
         ShutdownSignalException reason = channel.getCloseReason();

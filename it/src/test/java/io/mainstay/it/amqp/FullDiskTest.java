@@ -21,15 +21,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The disk falls below its watermark while clients publish and consume.
+/// Tests a node whose free disk space falls below the watermark while clients publish and consume.
 class FullDiskTest {
-    /// Some file systems tell what is free half a minute late.
+    /// Some file systems report free space half a minute late.
     private static final Duration ALARM_TIMEOUT = Duration.ofMinutes(3);
 
     private static final int MIB = 1 << 20;
     private static final int MESSAGES = 100;
 
-    /// Free above the watermark at the start; others use the same disk, so not too little.
+    /// The initial free space above the watermark. It is generous because other processes use the
+    /// same disk.
     private static final long HEADROOM_BYTES = 1_024L * MIB;
 
     private static final int BALLAST_MIB = 2_560;
@@ -48,7 +49,8 @@ class FullDiskTest {
                 NodeProcess.start(
                         directory.resolve("node"), "disk.watermark-bytes=" + (free - HEADROOM_BYTES))) {
             BrokerFixture broker = BrokerFixture.of(node);
-            // They end with the node: one that is blocked is not read, so its close would wait.
+            // These connections are left to die with the node. The node does not read a blocked
+            // connection, so closing it would hang.
             Connection publishing = broker.factory().newConnection();
             Connection consuming = broker.factory().newConnection();
             List<String> notifications = new CopyOnWriteArrayList<>();
@@ -85,9 +87,9 @@ class FullDiskTest {
             write(ballast);
             Conditions.await("it to be blocked again", ALARM_TIMEOUT, () -> notifications.size() > 2);
             consumer.basicAck(MESSAGES + 1, false);
-            // The answer comes after the acknowledgement was taken.
+            // The close-ok arrives after the node has accepted the ack.
             consumer.close();
-            // Seen from outside, that it was taken is not that it is stored.
+            // From the client's view, an accepted ack is not necessarily stored yet.
             awaitEmpty(consuming);
             node.kill();
             node.restart();
@@ -112,7 +114,7 @@ class FullDiskTest {
         AmqpTestContext.awaitReady(channel, QUEUE, 0);
     }
 
-    /// Real bytes: a sparse file takes no room.
+    /// Writes real bytes, because a sparse file uses no space.
     private static void write(Path ballast) throws IOException {
         byte[] block = new byte[MIB];
         new java.util.Random(1).nextBytes(block);

@@ -13,11 +13,11 @@ import io.mainstay.testkit.FaultProxy;
 
 import org.junit.jupiter.api.Test;
 
-/// A network that swallows everything without a word: both sides notice by heartbeats alone.
+/// Tests a network that silently drops all traffic. Both sides detect it only through heartbeats.
 @AmqpTest
 class HeartbeatsTest {
 
-    /// Two of them may be missed: no pause of this machine may be as long.
+    /// Two heartbeats may be missed. No stall of the test machine may last that long.
     private static final int HEARTBEAT_SECONDS = 4;
 
     @Test

@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/// npm's `amqplib`, as published.
+/// Tests the unmodified npm package `amqplib`.
 @AmqpTest
 class JsAmqpClientTest {
 

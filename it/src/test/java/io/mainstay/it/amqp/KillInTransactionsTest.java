@@ -26,7 +26,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// SIGKILL of the node while transactions of several megabytes are committed: each queue has all of a transaction or nothing, and all of it if the commit was answered.
+/// Kills the node with SIGKILL while transactions of several megabytes are committed. Each queue
+/// must have all of a transaction or none of it, and all of it if the commit was acknowledged.
 class KillInTransactionsTest {
     private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 30 : 2;
     private static final int PUBLISHERS = 2;
@@ -34,7 +35,7 @@ class KillInTransactionsTest {
     private static final int BYTES = 64 << 10;
     private static final List<String> QUEUES = List.of("all-or-nothing-a", "all-or-nothing-b");
 
-    /// Publishes of a transaction, and its commit.
+    /// The publishes of one transaction, plus its commit.
     private static final int STEPS = QUEUES.size() * MESSAGES + 1;
 
     @TempDir Path directory;
@@ -63,7 +64,7 @@ class KillInTransactionsTest {
                         enough + " commits in " + place,
                         AmqpTestContext.TIMEOUT,
                         () -> committed.size() >= enough);
-                // Anywhere in the transactions that follow.
+                // Kill at a random point of the following transactions.
                 int until = steps.get() + random.nextInt(PUBLISHERS * STEPS);
                 Conditions.await(
                         until + " steps in " + place, AmqpTestContext.TIMEOUT, () -> steps.get() >= until);
@@ -101,7 +102,7 @@ class KillInTransactionsTest {
         return threads;
     }
 
-    /// @param steps counts publishes and commits that are asked for
+    /// @param steps counts the publishes and commits that were sent
     private static void publishUntilKilled(
             BrokerFixture broker, int publisher, Set<Integer> committed, AtomicInteger steps) {
         try (Connection connection = broker.factory().newConnection()) {
@@ -120,11 +121,11 @@ class KillInTransactionsTest {
                 committed.add(transaction);
             }
         } catch (Exception killed) {
-            // The end of this publisher, as planned.
+            // Expected: the kill stops this publisher.
         }
     }
 
-    /// How many messages there are of each transaction; checks their order and acknowledges them.
+    /// Drains the queue, checks the order, and returns the message count by transaction.
     private static Map<Integer, Integer> drain(BrokerFixture broker, String queue) throws Exception {
         Map<Integer, Integer> found = new TreeMap<>();
         try (Connection connection = broker.factory().newConnection()) {
@@ -139,7 +140,7 @@ class KillInTransactionsTest {
             if (newest > 0) {
                 channel.basicAck(newest, true);
             }
-            // The answer comes after the acknowledgement was taken.
+            // The close-ok arrives after the node has accepted the ack.
             channel.close();
         }
         return found;

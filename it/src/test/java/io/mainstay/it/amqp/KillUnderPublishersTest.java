@@ -31,8 +31,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// SIGKILL of the node while clients publish persistent and transient messages: whatever was confirmed is delivered afterwards, in order, and what was
-/// acknowledged stays gone. (A power cut may take the transient ones, and the last acknowledgements.)
+/// Kills the node with SIGKILL while clients publish persistent and transient messages. Every
+/// confirmed message must be delivered afterwards, in order, and no acknowledged message may
+/// return. (A power failure may lose transient messages and the last acks.)
 class KillUnderPublishersTest {
     private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 50 : 2;
     private static final int PUBLISHERS = 3;
@@ -91,7 +92,7 @@ class KillUnderPublishersTest {
 
     private static void publishUntilKilled(BrokerFixture broker, String prefix, Set<String> confirmed) {
         ConcurrentNavigableMap<Long, String> open = new ConcurrentSkipListMap<>();
-        // So that a slow disk does not let the backlog of confirms grow without end.
+        // Bounds the number of unconfirmed messages on a slow disk.
         Semaphore permits = new Semaphore(MAX_UNCONFIRMED);
         try (Connection connection = broker.factory().newConnection()) {
             Channel channel = connection.createChannel();
@@ -111,7 +112,7 @@ class KillUnderPublishersTest {
 
                         @Override
                         public void handleNack(long tag, boolean multiple) {
-                            // Not confirmed: it may or may not be there.
+                            // A nacked message may or may not be stored.
                         }
                     });
             channel.confirmSelect();
@@ -123,7 +124,8 @@ class KillUnderPublishersTest {
                 }
                 String text = prefix + i;
                 open.put(channel.getNextPublishSeqNo(), text);
-                // Every third one is transient: confirmed at once, and in its place all the same.
+                // Every third message is transient. It is confirmed at once but must keep its
+                // position.
                 BasicProperties properties =
                         i % 3 == 0
                                 ? MessageProperties.MINIMAL_BASIC
@@ -131,11 +133,12 @@ class KillUnderPublishersTest {
                 AmqpTestContext.publish(channel, "", QUEUE, properties, text);
             }
         } catch (Exception killed) {
-            // The end of this publisher, as planned.
+            // Expected: the kill stops this publisher.
         }
     }
 
-    /// All messages, acknowledged; checks that each publisher's messages are in order and that nothing of earlier rounds came back.
+    /// Drains the queue. Checks that each publisher's messages are in order and that none of an
+    /// earlier round was redelivered.
     private static Set<String> drain(BrokerFixture broker, int round) throws Exception {
         Set<String> seen = new HashSet<>();
         long[] last = new long[PUBLISHERS];
@@ -156,7 +159,7 @@ class KillUnderPublishersTest {
             if (newest > 0) {
                 channel.basicAck(newest, true);
             }
-            // The answer comes after the acknowledgement was taken.
+            // The close-ok arrives after the node has accepted the ack.
             channel.close();
         }
         return seen;

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Random;
 
-/// Bodies of many frames.
+/// Tests message bodies that span many frames.
 @AmqpTest
 class LargeMessagesTest {
     private static final int MIB = 1 << 20;

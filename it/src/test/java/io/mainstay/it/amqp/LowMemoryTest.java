@@ -25,15 +25,16 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Transactions that nobody commits fill the memory of a node up to its watermark.
+/// Fills a node's memory up to its watermark with uncommitted transactions.
 class LowMemoryTest {
 
     private static final int MIB = 1 << 20;
 
-    /// As much as one transaction takes, nearly.
+    /// Just below the size limit of one transaction.
     private static final int HELD_MIB = 60;
 
-    /// The node does not read who is blocked, and notices the end of one when it writes, every 2 s. Then garbage is to be collected, every 10 s.
+    /// The node does not read a blocked connection, so it detects a close only when it writes,
+    /// every 2 s. The memory is then freed by a garbage collection, every 10 s.
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
 
     private static final String QUEUE = "while-memory-is-low";
@@ -81,9 +82,9 @@ class LowMemoryTest {
         }
     }
 
-    /// Publishes on a thread of its own, as the node stops to read before the end.
+    /// Publishes on a separate thread, because the node stops reading before all is sent.
     ///
-    /// @return what ends it
+    /// @return the socket to close in order to stop the publisher
     private static Socket holdInTransactions(ConnectionFactory factory) throws Exception {
         List<Socket> sockets = new CopyOnWriteArrayList<>();
         factory.setSocketConfigurator(sockets::add);
@@ -103,7 +104,7 @@ class LowMemoryTest {
                                     }
                                 }
                             } catch (IOException | AlreadyClosedException e) {
-                                // The test has seen enough.
+                                // The test has closed the socket.
                             }
                         });
         return sockets.getFirst();

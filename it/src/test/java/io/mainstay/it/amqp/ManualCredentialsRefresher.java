@@ -6,7 +6,8 @@ import com.rabbitmq.client.impl.CredentialsRefreshService;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
-/// A password that the client tells anew on an open connection (`connection.update-secret`) when a test says so; otherwise a clock of the client does.
+/// Lets a test trigger `connection.update-secret` on an open connection. Normally a timer in the
+/// client triggers it.
 final class ManualCredentialsRefresher implements CredentialsProvider, CredentialsRefreshService {
     private final String user;
     private volatile String password;
@@ -17,7 +18,7 @@ final class ManualCredentialsRefresher implements CredentialsProvider, Credentia
         this.password = password;
     }
 
-    /// Returns when the broker has answered, whatever it said.
+    /// Sends the new password and returns when the broker has responded, whatever the result.
     void update(String fresh) throws Exception {
         password = fresh;
         sendUpdate.call();

@@ -31,8 +31,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A fanout to many queues, publishers that wait for no confirm and one channel that takes everything and acknowledges nothing: the node's heap is too small for
-/// the indexes of these queues and for what that channel would have in hand.
+/// Tests a fanout to many queues, with publishers that do not wait for confirms and one channel
+/// that consumes everything without acking. The node's heap is too small for the queues' indexes
+/// and that channel's unacked messages.
 class ManyLaggingQueuesTest {
 
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");
@@ -43,7 +44,8 @@ class ManyLaggingQueuesTest {
 
     private static final int ALL = PUBLISHERS * MESSAGES;
 
-    /// For everything that is published to be in its queues; with the memory alarm in between, which ends some seconds late.
+    /// The time for all published messages to be enqueued. It allows for a memory alarm, which
+    /// clears some seconds late.
     private static final Duration PUBLISH_TIMEOUT = Duration.ofMinutes(5);
 
     @TempDir Path directory;
@@ -81,9 +83,9 @@ class ManyLaggingQueuesTest {
                 one.get(PUBLISH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             }
             Conditions.await("some of it to be in hand", AmqpTestContext.TIMEOUT, () -> unacked.get() > QUEUES);
-            // The client itself is still busy with what it got.
+            // The client is still busy with the deliveries it has received.
             greedy.close();
-            // What was on its way to it comes back a moment later.
+            // Deliveries that were in flight are requeued a moment later.
             for (String queue : List.of(stay.getFirst(), stay.getLast())) {
                 Conditions.await(
                         "everything to be back", AmqpTestContext.TIMEOUT, () -> count(asking, queue) == ALL);
@@ -95,7 +97,7 @@ class ManyLaggingQueuesTest {
                     AmqpTestContext.TIMEOUT,
                     () -> isGone(consuming, withoutConsumer));
 
-            // What a queue got is there, in the order of each publisher.
+            // A queue has all its messages, in each publisher's order.
             Channel next = consuming.createChannel();
             next.basicQos(100);
             RecordingConsumer inbox = RecordingConsumer.on(next, stay.get(stay.size() / 2));
@@ -146,7 +148,7 @@ class ManyLaggingQueuesTest {
         };
     }
 
-    /// Ends when everything is in its queues.
+    /// Starts a publisher. The future completes when all its messages are enqueued.
     private Future<?> publish(BrokerFixture broker) {
         int number = publishers.getAndIncrement();
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -164,7 +166,7 @@ class ManyLaggingQueuesTest {
                                             MessageProperties.MINIMAL_PERSISTENT_BASIC,
                                             body);
                                 }
-                                // Answered when all of them are.
+                                // The response arrives only after all messages are enqueued.
                                 channel.queueDeclare();
                                 done.complete(null);
                             } catch (IOException | TimeoutException | RuntimeException e) {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// Queues that hold only so much, and the three ways to say so.
+/// Tests queue length limits and the three overflow modes.
 @AmqpTest
 class MaxLengthTest {
 
@@ -62,7 +62,7 @@ class MaxLengthTest {
         assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("d");
     }
 
-    /// A queue that sends what it refuses to the queue `dead`.
+    /// Declares a queue that dead-letters rejected publishes to the queue `dead`.
     private static String rejecting(AmqpTestContext amqp, Channel channel, int maxLength, String dead)
             throws Exception {
         return amqp.queue(
@@ -116,7 +116,7 @@ class MaxLengthTest {
             String queue = amqp.queue(channel, Map.of("x-max-length", length));
             RecordingConsumer inbox = RecordingConsumer.on(amqp.channel(), queue);
             List<String> texts = IntStream.range(0, 100).mapToObj(i -> "m" + i).toList();
-            // Not confirmed one by one: they come to the queue together.
+            // The messages are not confirmed one by one, so they reach the queue together.
             AmqpTestContext.sendConfirmed(channel, queue, texts.toArray(String[]::new));
             assertThat(inbox.nextTexts(texts.size())).isEqualTo(texts);
         }

@@ -14,14 +14,17 @@ import java.sql.SQLException;
 
 import javax.sql.DataSource;
 
-/// Handles each message once, however often it is delivered: its id and what it changes are one transaction of the consumer's own database, with a table
-/// `handled (message_id varchar primary key, at timestamp)`. The recipe of `docs/guides/exactly-once.md`.
+/// An idempotent consumer: processes each message once, however often it is delivered. This is the
+/// recipe of `docs/guides/exactly-once.md`.
+///
+/// It stores the message id and the message's effects in one transaction of its own database, using
+/// a table `handled (message_id varchar primary key, at timestamp)`.
 final class OnceConsumer extends DefaultConsumer {
 
     private final DataSource database;
     private final Work work;
 
-    /// What a message does, in the transaction that it is given.
+    /// Applies a message's effects in the given transaction.
     interface Work {
         void run(Connection transaction, String body) throws SQLException;
     }
@@ -56,11 +59,12 @@ final class OnceConsumer extends DefaultConsumer {
         try {
             settlement.run();
         } catch (IOException | AlreadyClosedException lost) {
-            // It comes again, to whoever consumes then, and is known if it was handled.
+            // The message is redelivered, and the next consumer recognizes it if it was processed.
         }
     }
 
-    /// False if it is handled already. If another consumer handles it at this moment, one of the two fails, and the message comes again.
+    /// Returns false if the message was already processed. If another consumer is processing it
+    /// now, one of the two fails and the message is redelivered.
     private static boolean isNew(Connection connection, String messageId) throws SQLException {
         try (PreparedStatement insert =
                 connection.prepareStatement(

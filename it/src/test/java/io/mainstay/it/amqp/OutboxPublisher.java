@@ -18,11 +18,14 @@ import java.util.concurrent.TimeoutException;
 
 import javax.sql.DataSource;
 
-/// Publishes the rows of a table `outbox (id bigint auto_increment primary key, body varchar, sent boolean)` that are not sent, in their order, and marks them
-/// when they are confirmed. It may be stopped at any moment: what is not marked is sent again, with the same number. The recipe of `docs/guides/exactly-once.md`.
+/// Publishes the unsent rows of a table `outbox (id bigint auto_increment primary key, body
+/// varchar, sent boolean)` in order, and marks them once they are confirmed. This is the recipe of
+/// `docs/guides/exactly-once.md`.
+///
+/// It may be stopped at any time: unmarked rows are resent with the same sequence number.
 final class OutboxPublisher {
 
-    /// Rows that are sent before their confirms are waited for; fewer than 4,096.
+    /// The number of rows sent before waiting for confirms. Must be below 4,096.
     private static final int BATCH = 500;
 
     private static final long CONFIRM_MS = 30_000;
@@ -31,7 +34,8 @@ final class OutboxPublisher {
     private final ConnectionFactory broker;
     private final String exchange;
 
-    /// The same for as long as the table lives: its ids are the numbers of this publisher.
+    /// Must stay the same for the life of the table, because the row ids are this publisher's
+    /// sequence numbers.
     private final String publisher;
 
     private record Row(long id, String body) {}
@@ -44,9 +48,10 @@ final class OutboxPublisher {
         this.publisher = publisher;
     }
 
-    /// Returns when all that was there is sent and confirmed.
+    /// Returns when all existing rows are sent and confirmed.
     ///
-    /// @throws IOException or another exception if the broker cannot be reached or did not confirm: then call it again
+    /// @throws IOException or another exception if the broker is unreachable or did not confirm;
+    ///     the caller should retry
     void publishAll() throws IOException, TimeoutException, InterruptedException, SQLException {
         try (var connection = broker.newConnection("outbox of " + publisher);
                 Channel channel = connection.createChannel()) {
@@ -76,7 +81,7 @@ final class OutboxPublisher {
         channel.basicPublish(exchange, "", properties, row.body.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// The same whenever the row is sent, for those who consume it.
+    /// Returns an id that is the same each time the row is sent, so that consumers can deduplicate.
     private String messageId(Row row) {
         String name = publisher + " " + row.id;
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();

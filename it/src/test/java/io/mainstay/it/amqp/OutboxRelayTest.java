@@ -24,7 +24,8 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
-/// The outbox of the Java library: what it holds comes once and in order through a kill of the node, and what nobody takes holds up nobody.
+/// Tests the Java library's outbox. Its messages arrive once and in order across a kill of the
+/// node, and a rejected message does not block the others.
 class OutboxRelayTest {
 
     private static final int COUNT = 3_000;

@@ -15,7 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// How many deliveries a consumer or channel may hold.
+/// Tests the limit on unacked deliveries per consumer and per channel.
 @AmqpTest
 class PrefetchTest {
 
@@ -23,9 +23,9 @@ class PrefetchTest {
         channel.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
     }
 
-    /// All deliveries that were sent before the answer to this have been read by the client.
+    /// Returns once the client has read all deliveries that the broker sent before this call.
     private static void roundTrip(Channel channel, String queue) throws Exception {
-        // Deliveries run on the channel's own thread, in order: one that is seen comes after all
+        // Deliveries run in order on the channel's own thread, so the marker arrives after all
         // earlier ones.
         String marker = channel.queueDeclare().getQueue();
         RecordingConsumer inbox = RecordingConsumer.on(channel, marker, true, Map.of());
@@ -123,8 +123,8 @@ class PrefetchTest {
             assertThat(AmqpTestContext.readyCount(channel, queue)).isZero();
         }
         if (broker.isMainstay()) {
-            // In turn, but for a queue that was not ready to give when it was asked: none waits for
-            // the end of both others.
+            // Round-robin, except that a queue is skipped if it is not ready when polled. No queue
+            // waits until both others are empty.
             assertThat(served.subList(0, 100)).containsAll(queues);
         }
     }

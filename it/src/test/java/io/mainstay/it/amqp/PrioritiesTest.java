@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Messages that overtake others.
+/// Tests priority queues.
 @AmqpTest
 class PrioritiesTest {
 
@@ -36,7 +36,7 @@ class PrioritiesTest {
         send(channel, queue, 1, "1b");
         send(channel, queue, 5, "5a");
         send(channel, queue, 3, "3b");
-        // Above the highest: as the highest.
+        // A priority above the maximum counts as the maximum.
         send(channel, queue, 200, "200");
         AmqpTestContext.awaitReady(channel, queue, 7);
         assertThat(AmqpTestContext.drain(channel, queue))
@@ -60,7 +60,7 @@ class PrioritiesTest {
                         .flatMap(priority -> Stream.of("a" + priority, "b" + priority))
                         .toList();
 
-        // Everything goes back and comes again, marked and in the same order.
+        // All messages are requeued and redelivered in the same order, with the redelivered flag.
         Channel first = amqp.channel();
         RecordingConsumer inbox = RecordingConsumer.on(first, queue);
         for (String text : order) {
@@ -77,7 +77,8 @@ class PrioritiesTest {
             assertThat(delivery.getEnvelope().isRedeliver()).isTrue();
             tag = delivery.getEnvelope().getDeliveryTag();
         }
-        // One acknowledgement for lanes on both sides of the sign, but for the last message.
+        // One ack covers priorities below and above 128, where a byte's sign flips. It leaves out
+        // only the last message.
         channel.basicAck(tag - 1, true);
         channel.basicNack(tag, false, true);
         assertThat(again.nextText()).isEqualTo("b0");

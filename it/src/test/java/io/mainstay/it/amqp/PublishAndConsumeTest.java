@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// What is published comes out as it went in, in its order.
+/// Tests that published messages are delivered unchanged and in order.
 @AmqpTest
 class PublishAndConsumeTest {
 
@@ -28,7 +28,7 @@ class PublishAndConsumeTest {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         List<String> texts = IntStream.range(0, messages).mapToObj(Integer::toString).toList();
-        // Half of them wait already, the others come while it consumes.
+        // Half of the messages are already enqueued. The rest arrive while the consumer runs.
         AmqpTestContext.send(channel, queue, texts.subList(0, messages / 2).toArray(String[]::new));
         RecordingConsumer inbox = RecordingConsumer.on(amqp.channel(), queue, true, Map.of());
         AmqpTestContext.send(channel, queue, texts.subList(messages / 2, messages).toArray(String[]::new));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.util.Map;
 
-/// The life of queues: names, owners, counts and ends.
+/// Tests the lifecycle of queues: names, ownership, counts and deletion.
 @AmqpTest
 class QueuesTest {
 
@@ -35,7 +35,7 @@ class QueuesTest {
         String one = channel.queueDeclare().getQueue();
         String other = channel.queueDeclare().getQueue();
         assertThat(one).startsWith("amq.gen-").isNotEqualTo(other);
-        // An empty name means the last one that this channel declared.
+        // An empty name means the last queue that this channel declared.
         channel.queueBind("", "amq.direct", "it-" + other);
         channel.basicPublish("amq.direct", "it-" + other, null, AmqpTestContext.bytes("m"));
         assertThat(AmqpTestContext.takeText(channel, other)).isEqualTo("m");
@@ -78,7 +78,7 @@ class QueuesTest {
         Channel channel = amqp.channel();
         String queue = amqp.queueName();
         channel.queueDeclare(queue, false, false, true, null);
-        // It waits for the first one.
+        // The queue is not deleted before it has had a consumer.
         assertThat(exists(amqp, queue)).isTrue();
         RecordingConsumer one = RecordingConsumer.on(channel, queue);
         Channel second = amqp.channel();
@@ -176,7 +176,7 @@ class QueuesTest {
         channel.basicQos(1);
         RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         inbox.next();
-        // Numbers of any width are the same.
+        // Integer arguments are equivalent whatever their width.
         Queue.DeclareOk again =
                 channel.queueDeclare(
                         queue, true, false, false, Map.of("x-message-ttl", 3_600_000L));
@@ -257,7 +257,7 @@ class QueuesTest {
         long tag = channel.basicGet(queue, false).getEnvelope().getDeliveryTag();
         assertThat(channel.queuePurge(queue).getMessageCount()).isEqualTo(2);
         assertThat(channel.queuePurge(queue).getMessageCount()).isZero();
-        // What is in hand was not purged.
+        // The unacked message was not purged.
         channel.basicNack(tag, false, true);
         AmqpTestContext.awaitReady(channel, queue, 1);
         AmqpTestContext.send(channel, queue, "d");
@@ -311,7 +311,7 @@ class QueuesTest {
         channel.basicPublish(exchange, "k", null, AmqpTestContext.bytes("by the other binding"));
         assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("by the other binding");
         channel.queueUnbind(queue, exchange, "k", Map.of("other", "binding"));
-        // A binding that is not there is no error.
+        // Removing a missing binding is not an error.
         channel.queueUnbind(queue, exchange, "k");
         channel.basicPublish(exchange, "k", null, AmqpTestContext.bytes("m"));
         assertThat(AmqpTestContext.drain(channel, queue)).isEmpty();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
-/// What clients see of the queue type `quorum`.
+/// Tests the client-visible behaviour of the queue type `quorum`.
 @AmqpTest
 class QuorumQueuesTest {
 
@@ -45,7 +45,8 @@ class QuorumQueuesTest {
                 .hasToString("delivery_limit");
     }
 
-    /// As in RabbitMQ 3.13, which this node says it is: later versions drop it after 20 times.
+    /// Matches RabbitMQ 3.13, the version that the node reports. Later versions drop the message
+    /// after 20 deliveries.
     @Test
     void messageIsRedeliveredWithoutLimitByDefault(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();

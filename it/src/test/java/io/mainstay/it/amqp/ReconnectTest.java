@@ -11,13 +11,15 @@ import org.junit.jupiter.api.Test;
 import java.net.Socket;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// A client whose connection broke comes again at once: what it had for itself is still there, for a moment, and must not be in its way.
+/// Tests a client that reconnects at once after its connection broke. Its exclusive queues and
+/// consumers linger for a moment and must not block it.
 @AmqpTest
 class ReconnectTest {
 
     private static final int TIMES = 60;
 
-    /// Opens a connection whose socket a test can close as a failing network does: without a word of AMQP.
+    /// Opens a connection whose socket a test can close without an AMQP close, as a network failure
+    /// does.
     private static final class BreakableConnector {
         final AtomicReference<Socket> socket = new AtomicReference<>();
         final Connection connection;

@@ -15,7 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// A consumer that keeps what it gets, in order.
+/// A consumer that records its deliveries in order.
 final class RecordingConsumer extends DefaultConsumer {
     private final BlockingQueue<Delivery> deliveries = new LinkedBlockingQueue<>();
     private final CountDownLatch cancelled = new CountDownLatch(1);
@@ -24,7 +24,7 @@ final class RecordingConsumer extends DefaultConsumer {
         super(channel);
     }
 
-    /// Consumes and leaves it to the test to settle.
+    /// Starts consuming with manual acknowledgement. The test settles the deliveries.
     static RecordingConsumer on(Channel channel, String queue) throws IOException {
         return on(channel, queue, false, Map.of());
     }
@@ -66,7 +66,7 @@ final class RecordingConsumer extends DefaultConsumer {
         return AmqpTestContext.text(next().getBody());
     }
 
-    /// Texts of the next `count` deliveries.
+    /// Waits for the next `count` deliveries and returns their bodies as strings.
     List<String> nextTexts(int count) throws InterruptedException {
         List<String> texts = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -75,7 +75,7 @@ final class RecordingConsumer extends DefaultConsumer {
         return texts;
     }
 
-    /// Deliveries that came and were not taken.
+    /// Returns the number of deliveries that the test has not taken yet.
     int pendingCount() {
         return deliveries.size();
     }
@@ -84,7 +84,7 @@ final class RecordingConsumer extends DefaultConsumer {
         return deliveries.isEmpty();
     }
 
-    /// Whether the broker cancelled it, in time.
+    /// Returns whether the broker cancelled this consumer before the timeout.
     boolean awaitCancelled() throws InterruptedException {
         return cancelled.await(AmqpTestContext.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }

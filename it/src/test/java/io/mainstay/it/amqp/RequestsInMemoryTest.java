@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What need not survive a start costs no sync of the disk: requests and answers over exclusive queues.
+/// Tests that transient state needs no fsync, using requests and responses over exclusive queues.
 @AmqpTest
 class RequestsInMemoryTest {
 
@@ -49,8 +49,8 @@ class RequestsInMemoryTest {
             asker.basicAck(response.getEnvelope().getDeliveryTag(), false);
             assertThat(response.getProperties().getCorrelationId()).isEqualTo(Integer.toString(i));
         }
-        // Two messages each: were one synced before it goes on, there would be two for each. What
-        // nobody waits for is synced ten times a second.
+        // Each request is two messages, so syncing before delivery would cost two syncs per
+        // request. Background writes are synced ten times per second anyway.
         double anyway = 10 * (System.nanoTime() - begun) / 1e9;
         assertThat(syncs(amqp.broker()) - before).isLessThan(REQUESTS / 2.0 + anyway);
     }

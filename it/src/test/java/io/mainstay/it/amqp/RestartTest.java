@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// What is there after the node ended, by SIGTERM and by SIGKILL.
+/// Tests which state survives a restart after SIGTERM and after SIGKILL.
 class RestartTest {
     private static final BasicProperties PERSISTENT = MessageProperties.MINIMAL_PERSISTENT_BASIC;
 
@@ -61,7 +61,7 @@ class RestartTest {
             AmqpTestContext.publish(
                     channel, "", "durable" + suffix, MessageProperties.MINIMAL_BASIC, "transient");
             channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
-            // Ten are gone, ten are in hand when the node ends.
+            // Ten messages are acked and ten are unacked when the node stops.
             for (int i = 0; i < 10; i++) {
                 channel.basicGet("durable" + suffix, true);
             }

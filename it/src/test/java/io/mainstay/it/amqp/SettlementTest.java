@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/// How deliveries end: ack, nack, reject, recover, and the end of a channel or connection.
+/// Tests how deliveries are settled: by ack, nack, reject, recover, and by closing a channel or
+/// connection.
 @AmqpTest
 class SettlementTest {
 

@@ -10,12 +10,13 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/// One broker for all classes of this JVM, started by the first one; it ends with the JVM, since what runs the tests may run each class on its own.
+/// Provides one broker for all test classes in this JVM. The first class starts it. It stops with
+/// the JVM, because the test runner may run each class separately.
 final class SharedBrokerExtension implements ExecutionCondition, ParameterResolver {
 
     private static final Namespace NAMESPACE = Namespace.create(SharedBrokerExtension.class);
 
-    /// Started when it is asked for.
+    /// Starts the broker lazily.
     private static final class Holder {
         static final BrokerFixture BROKER = started();
     }

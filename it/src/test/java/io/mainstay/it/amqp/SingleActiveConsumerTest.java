@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 import java.util.Map;
 
-/// Queues that serve one consumer at a time.
+/// Tests queues that deliver to one consumer at a time.
 @AmqpTest
 class SingleActiveConsumerTest {
     private static final String SINGLE = "x-single-active-consumer";
@@ -28,7 +28,7 @@ class SingleActiveConsumerTest {
         assertThat(active.nextTexts(2)).containsExactly("a", "b");
         assertThat(waiting.isEmpty()).isTrue();
         first.close();
-        // What the first one held comes to the next one, in order and before what comes later.
+        // The next consumer gets the first one's unacked messages in order, before newer messages.
         AmqpTestContext.send(publisher, queue, "c");
         assertThat(waiting.nextTexts(3)).isEqualTo(List.of("a", "b", "c"));
     }

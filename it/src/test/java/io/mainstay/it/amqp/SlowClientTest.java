@@ -22,13 +22,14 @@ import java.util.concurrent.Semaphore;
 
 import javax.net.SocketFactory;
 
-/// A client that does not read what it asked for, and one that is cut off.
+/// Tests a client that stops reading its deliveries, and one whose connection is reset.
 @AmqpTest
 class SlowClientTest {
     private static final int MESSAGES = 600;
     private static final int BYTES = 64 << 10;
 
-    /// Most that may be on the way to a client that does not read: the node's own bound and the sockets' buffers, with room.
+    /// The most messages that may be in flight to a client that does not read: the node's own limit
+    /// plus the socket buffers, with a margin.
     private static final int MAX_IN_FLIGHT = 400;
 
     @Test
@@ -97,7 +98,7 @@ class SlowClientTest {
         assertThat(AmqpTestContext.take(publisher, queue).getEnvelope().isRedeliver()).isFalse();
     }
 
-    /// Makes one socket whose reads can be held back, or that is closed without a word.
+    /// Creates one socket whose reads can be paused, or that can be closed without an AMQP close.
     private static final class PausableSocketFactory extends SocketFactory {
         private final Semaphore open = new Semaphore(1);
         private final Socket socket =
@@ -128,7 +129,7 @@ class SlowClientTest {
         }
 
         void reset() throws IOException {
-            // No farewell of TCP either.
+            // Send a TCP reset instead of an orderly close.
             socket.setSoLinger(true, 0);
             socket.close();
         }

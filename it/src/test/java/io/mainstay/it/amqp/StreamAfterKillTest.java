@@ -27,8 +27,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// SIGKILL of the node while a client publishes to a stream and another reads it: every message that somebody has seen has the same offset afterwards, and
-/// what was confirmed is there.
+/// Kills the node with SIGKILL while one client publishes to a stream and another reads it. Every
+/// message that was read must keep its offset, and every confirmed message must survive.
 class StreamAfterKillTest {
     private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 20 : 1;
     private static final int CONFIRMED_PER_ROUND = 5_000;
@@ -37,7 +37,7 @@ class StreamAfterKillTest {
 
     @TempDir Path directory;
 
-    /// Texts by offset, as readers have seen them.
+    /// The bodies that consumers have seen, by offset.
     private final Map<Long, String> seen = new ConcurrentSkipListMap<>();
 
     private final AtomicInteger published = new AtomicInteger();
@@ -62,7 +62,7 @@ class StreamAfterKillTest {
         }
     }
 
-    /// Publishes and reads, and kills the node with messages under way.
+    /// Publishes and reads, and kills the node while messages are in flight.
     private void round(BrokerFixture broker, NodeProcess node, Set<String> confirmed) throws Exception {
         Connection connection = broker.factory().newConnection();
         try {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// Queues of type `stream`: read by anybody, from anywhere, again and again.
+/// Tests queues of type `stream`, which any consumer can read repeatedly from any offset.
 @AmqpTest
 class StreamsTest {
     private static final int MESSAGES = 50;
@@ -159,7 +159,7 @@ class StreamsTest {
         channel.txRollback();
         channel.basicReject(tag, false);
         channel.txCommit();
-        // As many as the prefetch, and one for the room.
+        // The prefetch count, plus one for the slot that the reject freed.
         assertThat(inbox.nextTexts(10)).isEqualTo(from(1).subList(0, 10));
     }
 
@@ -225,7 +225,8 @@ class StreamsTest {
         assertThat(read(amqp, queue, 3).nextText()).isEqualTo(large);
     }
 
-    /// More than what is in memory, in files of the index and out of them, while others publish and read.
+    /// The stream is larger than what the node keeps in memory, so it is read partly from index
+    /// files. Other clients publish and read meanwhile.
     @Test
     void manyReadersReadALongStreamFromItsBeginning(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.confirmChannel();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
-/// Messages and queues that go after a time.
+/// Tests the expiry of messages and queues.
 @AmqpTest
 class TimeToLiveTest {
     private static final int HOUR_MS = 3_600_000;
@@ -67,7 +67,7 @@ class TimeToLiveTest {
         AmqpTestContext.sendConfirmed(channel, queue, "first");
         store(channel, queue, expiring(50), "expired");
         store(channel, watch, expiring(500), "clock");
-        // When this one is gone, the other one's time was over long ago.
+        // Once this message has expired, the other one's TTL has long passed.
         AmqpTestContext.awaitReady(channel, watch, 0);
         assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("first");
     }
@@ -77,7 +77,7 @@ class TimeToLiveTest {
         Channel channel = amqp.confirmChannel();
         String watch = amqp.queue(channel);
         String queue = amqp.queue(channel, Map.of("x-message-ttl", 200));
-        // It waits already: the message has no time to expire before it is delivered.
+        // The consumer is already waiting, so the message cannot expire before it is delivered.
         RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         AmqpTestContext.sendConfirmed(channel, queue, "m");
         long tag = inbox.next().getEnvelope().getDeliveryTag();
@@ -136,7 +136,7 @@ class TimeToLiveTest {
     void queueWithAConsumerDoesNotExpire(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.confirmChannel();
         String watch = amqp.queue(channel);
-        // Longer than any pause before it consumes.
+        // Longer than any pause before the consumer starts.
         String queue = amqp.queue(channel, Map.of("x-expires", 6_000));
         RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
         store(channel, watch, expiring(7_000), "clock");
@@ -148,7 +148,8 @@ class TimeToLiveTest {
     }
 
     private static void awaitGone(AmqpTestContext amqp, String queue) throws Exception {
-        // To look is to use, but for a publisher: one that returns means that the queue is gone.
+        // A passive declare would count as use of the queue, but a publish does not. A returned
+        // message shows that the queue has expired.
         Channel publisher = amqp.channel();
         var returned = new java.util.concurrent.CountDownLatch(1);
         publisher.addReturnListener(message -> returned.countDown());

@@ -42,7 +42,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/// AMQP over TLS: clients that check the node, and clients that the node knows by their certificate.
+/// Tests AMQP over TLS: clients that verify the node, and clients that authenticate with a
+/// certificate.
 class TlsTest {
 
     private static final String SUBJECT = "CN=orders,OU=Sales,O=Shop";
@@ -93,7 +94,7 @@ class TlsTest {
         }
     }
 
-    /// @param clientCertificate the client's certificate, null: none
+    /// @param clientCertificate the client's certificate, or null for none
     private static SSLContext trusting(@Nullable TestCertificate clientCertificate) throws Exception {
         TrustManagerFactory trust =
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -206,7 +207,7 @@ class TlsTest {
         return factory;
     }
 
-    /// As many clients are set up in test environments.
+    /// Trusts any certificate, as many clients do in test environments.
     private static final class TrustAllManager implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {}

@@ -19,14 +19,14 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-/// A collector of OpenTelemetry that takes spans by OTLP over HTTP and keeps them.
+/// An OpenTelemetry collector that receives spans over OTLP/HTTP and stores them.
 final class TraceCollector implements AutoCloseable {
 
     private final HttpServer server;
     private final List<ReceivedSpan> spans = new CopyOnWriteArrayList<>();
     private final List<Map<String, String>> resources = new CopyOnWriteArrayList<>();
 
-    /// @param attributes of any type, as text
+    /// @param attributes values of any type, as strings
     record ReceivedSpan(
             String trace,
             String parent,
@@ -41,7 +41,7 @@ final class TraceCollector implements AutoCloseable {
         }
     }
 
-    /// @param port 0: a free one
+    /// @param port the port, or 0 for any free one
     TraceCollector(int port) throws IOException {
         server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
@@ -108,7 +108,7 @@ final class TraceCollector implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
-    /// Everything that came so far.
+    /// Returns all spans received so far.
     List<ReceivedSpan> spans() {
         return List.copyOf(spans);
     }
@@ -117,7 +117,7 @@ final class TraceCollector implements AutoCloseable {
         return List.copyOf(resources);
     }
 
-    /// Waits for so many spans of one trace.
+    /// Waits for `count` spans of one trace.
     List<ReceivedSpan> await(String trace, int count) {
         return Conditions.awaitValue(
                 count + " spans of trace " + trace + " among " + spans,
@@ -128,7 +128,7 @@ final class TraceCollector implements AutoCloseable {
                 });
     }
 
-    /// Waits for the one span of a trace whose name begins so.
+    /// Waits for the span of a trace whose name starts with `name`.
     ReceivedSpan awaitSpan(String trace, String name) {
         return Conditions.awaitValue(
                 "a span " + name + " of trace " + trace,

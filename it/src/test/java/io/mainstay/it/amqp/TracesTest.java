@@ -37,7 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The spans that a node makes, as a collector sees them.
+/// Tests the spans that a node exports to a collector.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TracesTest {
 
@@ -166,7 +166,7 @@ class TracesTest {
         publish("", queue, "00-" + other + "-nonsense-01");
         AmqpTestContext.sendConfirmed(channel, queue, "without headers");
         AmqpTestContext.drain(channel, queue);
-        // Spans leave in the order in which they end.
+        // Spans are exported in the order in which they end.
         publish("", queue, sampled().getBytes(StandardCharsets.ISO_8859_1));
         channel.basicGet(queue, true);
 

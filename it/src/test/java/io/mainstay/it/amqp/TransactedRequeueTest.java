@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 import java.util.Map;
 
-/// What a transaction gives back comes again, however often, and what it rejects is dead-lettered: so works every listener with `channelTransacted`.
+/// Tests that a message requeued in a transaction is redelivered every time, and that a rejected
+/// one is dead-lettered. Every listener with `channelTransacted` relies on this.
 @AmqpTest
 class TransactedRequeueTest {
 
@@ -51,7 +52,7 @@ class TransactedRequeueTest {
         AmqpTestContext.awaitReady(channel, dead, 4);
     }
 
-    /// Gives four deliveries back, each in a transaction of its own.
+    /// Requeues four deliveries, each in its own transaction.
     private static void requeueAll(Channel channel, RecordingConsumer inbox, boolean again) throws Exception {
         List<Delivery> four = List.of(inbox.next(), inbox.next(), inbox.next(), inbox.next());
         assertThat(four)
@@ -110,7 +111,7 @@ class TransactedRequeueTest {
             channel.txCommit();
         }
         assertThat(inbox.nextTexts(4)).containsExactlyElementsOf(FOUR);
-        // What the channel has in hand comes back with its end, once more.
+        // Closing the channel requeues its unacked messages once more.
         channel.close();
         assertThat(RecordingConsumer.on(amqp.channel(), queue).nextTexts(4)).containsExactlyElementsOf(FOUR);
     }
@@ -135,7 +136,8 @@ class TransactedRequeueTest {
         assertThat(AmqpTestContext.readyCount(channel, queue)).isEqualTo(2);
     }
 
-    /// Two that read the same stream by one connection: an acknowledgement makes room for the one that gave it.
+    /// Two consumers read the same stream over one connection. An ack frees prefetch for the
+    /// consumer that sent it.
     @Test
     void streamAckFreesPrefetchOfItsOwnReader(AmqpTestContext amqp) throws Exception {
         Connection connection = amqp.connect();

@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
-/// Channels whose publishes and acknowledgements count at the commit.
+/// Tests transactional channels, whose publishes and acks take effect at the commit.
 @AmqpTest
 class TransactionsTest {
 
@@ -26,7 +26,8 @@ class TransactionsTest {
         String queue = amqp.queue(channel);
         channel.txSelect();
         AmqpTestContext.send(channel, queue, "a", "b");
-        // The answer to this comes after all that this channel sent before.
+        // The response arrives after the broker has processed everything sent earlier on this
+        // channel.
         channel.queueDeclarePassive(queue);
         assertThat(AmqpTestContext.readyCount(reader, queue)).isZero();
         channel.txCommit();
@@ -113,7 +114,8 @@ class TransactionsTest {
         assertThat(AmqpTestContext.drain(next, to)).containsExactly("b");
     }
 
-    /// Far more than one entry of the log takes: 6 MiB, among it a body that alone is too large for one.
+    /// The transaction has 6 MiB, far more than one log entry holds, including a body that alone
+    /// exceeds an entry.
     @Test
     void multiMegabyteTransactionIsAtomic(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
@@ -140,7 +142,7 @@ class TransactionsTest {
             channel.basicAck(ticket.getEnvelope().getDeliveryTag(), false);
         }
         assertThat(AmqpTestContext.readyCount(reader, to)).isZero();
-        // What others send meanwhile comes first.
+        // Messages that other channels send meanwhile are enqueued first.
         Channel other = amqp.confirmChannel();
         AmqpTestContext.send(other, to, "other");
         other.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
@@ -172,7 +174,7 @@ class TransactionsTest {
         publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         channel.txSelect();
         RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
-        // Every second one: so they are no ranges.
+        // Ack every second message, so that the acks do not form ranges.
         for (int i = 0; i < messages; i++) {
             long tag = inbox.next().getEnvelope().getDeliveryTag();
             if (i % 2 == 0) {
@@ -215,7 +217,7 @@ class TransactionsTest {
         channel.txSelect();
         channel.basicPublish("", "it-no-such-queue", true, null, AmqpTestContext.bytes("m"));
         channel.txCommit();
-        // The return comes before the answer to the commit.
+        // The return arrives before the commit-ok.
         assertThat(returned).containsExactly("m");
     }
 

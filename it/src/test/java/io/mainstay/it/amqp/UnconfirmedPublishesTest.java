@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Who looks after a message was sent finds it, though nobody waited for its confirm.
+/// Tests that an operation sees a message sent just before it, even if the publisher did not wait
+/// for the confirm.
 @AmqpTest
 class UnconfirmedPublishesTest {
 

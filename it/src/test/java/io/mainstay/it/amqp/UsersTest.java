@@ -29,7 +29,8 @@ import java.util.Base64;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Users and virtual hosts that change while their clients are connected, and their limits. One node for all tests, in which `guest` is a user of many.
+/// Tests users and virtual hosts that change while their clients are connected, and their limits.
+/// All tests share one node, on which `guest` is one user among several.
 class UsersTest {
 
     private static final String ALL = "{\"configure\":\".*\",\"write\":\".*\",\"read\":\".*\"}";
@@ -125,7 +126,7 @@ class UsersTest {
         ConnectionFactory factory = factory("secret", "/");
         factory.setCredentialsProvider(secret);
         factory.setCredentialsRefreshService(secret);
-        // It is closed by the broker.
+        // The broker closes this connection.
         Connection connection = factory.newConnection();
         call("PUT", "/api/users/ann", "{\"password\":\"other\",\"tags\":\"\"}");
         connection.createChannel().queueDeclare();
@@ -140,7 +141,7 @@ class UsersTest {
         awaitClosed(connection, 530, "NOT_ALLOWED - New secret was refused by one of the backends");
     }
 
-    /// The place of a client whose connection broke is free for its next one.
+    /// A broken connection does not count against the limit when its client reconnects.
     @Test
     void clientLimitedToOneConnectionReconnectsAtOnce() throws Exception {
         call("PUT", "/api/user-limits/ann/max-connections", "{\"value\":1}");
@@ -159,7 +160,7 @@ class UsersTest {
         call("PUT", "/api/vhost-limits/shop/max-queues", "{\"value\":1}");
         call("PUT", "/api/user-limits/ann/max-connections", "{\"value\":2}");
         call("PUT", "/api/user-limits/ann/max-channels", "{\"value\":2}");
-        // It is closed by the broker.
+        // The broker closes this connection.
         Connection inRoot = connect("secret", "/");
         try (Connection inShop = connect("secret", "shop")) {
             assertThatThrownBy(() -> connect("secret", "shop"))

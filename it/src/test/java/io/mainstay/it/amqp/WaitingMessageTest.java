@@ -26,23 +26,25 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/// A few messages wait in a queue that nobody reads while many times the size of the journal passes through other queues, of their raft group and of
-/// others: the disk does not fill up, and they are delivered as they came, whatever happened to the node meanwhile.
+/// Leaves a few messages in an idle queue while many times the journal's size flows through other
+/// queues, in the same raft group and in others. The disk must not fill up, and the messages must
+/// be delivered unchanged, even after a kill.
 class WaitingMessageTest {
     private static final int MIB = 1 << 20;
     private static final int SEGMENT_MIB = 16;
 
-    /// Through the queues before the kill, and again after it.
+    /// The traffic sent before the kill, and again after it.
     private static final int TRAFFIC_MIB = Boolean.getBoolean("mainstay.long") ? 2_048 : 96;
 
-    /// What the journal may have beside its spare files: four segments that bodies hold, one at each end of them, and what a move has under way.
+    /// The journal's maximum size without its spare files: four segments pinned by bodies, one at
+    /// each end, and one for a relocation in progress.
     private static final int MAX_MIB = 7 * SEGMENT_MIB;
 
     private static final int TRAFFIC_MESSAGE_BYTES = 64 << 10;
     private static final int WINDOW = 128;
     private static final int BEFORE_KILL = 1_000;
 
-    /// So many that some are in the same raft group.
+    /// Enough queues that some share the idle queue's raft group.
     private static final int BUSY_QUEUES = 16;
 
     private static final String WAITING = "waiting";
@@ -104,7 +106,7 @@ class WaitingMessageTest {
                 sendTraffic(connection, published);
             }
         } catch (Exception killedWithTheNode) {
-            // As planned.
+            // Expected: the node was killed.
         }
     }
 
@@ -144,7 +146,7 @@ class WaitingMessageTest {
         consumer.close();
     }
 
-    /// Old segments go a moment after the last message passed.
+    /// Old segments are deleted shortly after the traffic stops.
     private void awaitSmallJournal() {
         Conditions.await(
                 "a journal of at most " + MAX_MIB + " MiB, it has " + journalBytes() / MIB,
@@ -153,7 +155,7 @@ class WaitingMessageTest {
     }
 
     private long journalBytes() {
-        // Of a file that goes meanwhile the length is 0.
+        // A file that is deleted meanwhile has length 0.
         File[] files =
                 directory.resolve("data")
                         .resolve("journal")

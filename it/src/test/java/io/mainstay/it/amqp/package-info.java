@@ -1,7 +1,8 @@
-/// Tests with the stock RabbitMQ client, one file per feature. What they assert is RabbitMQ's
-/// behaviour: started with `-Dmainstay.it.amqp=host:port` they run against any other broker and
-/// pass against RabbitMQ too, with `-Dmainstay.it.amqp=cluster` against three nodes, where each
-/// connection goes to the next one. Start with [AmqpTestContext].
+/// Tests with the stock RabbitMQ client, one file per feature. They assert RabbitMQ's behaviour and
+/// pass against RabbitMQ too. Start with [AmqpTestContext].
+///
+/// `-Dmainstay.it.amqp=host:port` runs them against another broker. `-Dmainstay.it.amqp=cluster`
+/// runs them against three nodes, with connections spread round-robin.
 @NullMarked
 package io.mainstay.it.amqp;
 

@@ -21,8 +21,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A queue with one publisher that waits for confirms and one consumer, each at a node of its own, which notice nothing of faults elsewhere: every message is confirmed and
-/// comes, in order, and marked if it comes again. They can go to other nodes, as applications that are started anew.
+/// A queue with one confirming publisher and one consumer, each connected to its own node. Checks
+/// that faults on other nodes are invisible to them: every message is confirmed and delivered in
+/// order, and every redelivery is flagged.
+///
+/// Both clients can move to another node, as restarted applications would.
 final class CheckedQueue implements AutoCloseable {
 
     private static final int MAX_UNCONFIRMED = 500;
@@ -31,13 +34,14 @@ final class CheckedQueue implements AutoCloseable {
 
     final String name;
 
-    /// What must not happen, in words.
+    /// Descriptions of the violations seen so far.
     final List<String> violations = new CopyOnWriteArrayList<>();
 
     final AtomicLong confirmed = new AtomicLong();
     final AtomicLong redeliveries = new AtomicLong();
 
-    /// When the last confirm came, and the longest time without one since somebody asked.
+    /// The time of the last confirm, and the longest gap between confirms since [#longestPause] was
+    /// last called.
     private volatile long confirmNanos = System.nanoTime();
 
     private volatile long longestNanos;
@@ -47,12 +51,12 @@ final class CheckedQueue implements AutoCloseable {
     private Connection publishing;
     private Connection consuming;
 
-    /// Held while the publisher goes on elsewhere.
+    /// Held while the publisher moves to another node.
     private final Object publisherLock = new Object();
 
     private Channel channel;
 
-    /// Whose deliveries count.
+    /// The channel whose deliveries count.
     private @Nullable Channel consumer;
 
     private final Semaphore permits = new Semaphore(MAX_UNCONFIRMED);
@@ -61,10 +65,10 @@ final class CheckedQueue implements AutoCloseable {
     private volatile boolean stopped;
     private volatile long sent;
 
-    /// The highest number that came.
+    /// The highest message number received.
     private volatile long highestReceived = -1;
 
-    /// @param perSecond messages
+    /// @param perSecond the publish rate in messages per second
     CheckedQueue(String name, int publishPort, int consumePort, int perSecond) throws Exception {
         this.name = name;
         this.publishPort = publishPort;
@@ -83,9 +87,9 @@ final class CheckedQueue implements AutoCloseable {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
         factory.setPort(port);
-        // A node that has just started may wait for the processor.
+        // A node that has just started may be short of CPU.
         factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
-        // Nothing is to be recovered.
+        // A lost connection must show as a violation.
         factory.setAutomaticRecoveryEnabled(false);
         Connection connection = factory.newConnection();
         connection.addShutdownListener(
@@ -106,9 +110,9 @@ final class CheckedQueue implements AutoCloseable {
         return fresh;
     }
 
-    /// Nobody of this queue is at the node any more.
+    /// Moves the publisher and the consumer away from the node with the port `node`.
     ///
-    /// @param elsewhere the port of another one
+    /// @param elsewhere the port of another node
     void moveAwayFrom(int node, int elsewhere) throws Exception {
         if (publishPort == node) {
             synchronized (publisherLock) {
@@ -135,7 +139,7 @@ final class CheckedQueue implements AutoCloseable {
             long before = 0;
             while (!stopped) {
                 long due = (System.nanoTime() - begin) * perSecond / 1_000_000_000;
-                // What a pause has held up is not made up for at once.
+                // Limit the burst after a pause.
                 long now = Math.min(due - before, MAX_UNCONFIRMED);
                 before = due;
                 for (; now > 0 && !stopped; now--) {
@@ -178,7 +182,7 @@ final class CheckedQueue implements AutoCloseable {
         violations.add("message %d is refused".formatted(unconfirmed.get(tag)));
     }
 
-    /// The longest time without a confirm since the last call.
+    /// Returns the longest time without a confirm since the last call.
     Duration longestPause() {
         long longest = Math.max(longestNanos, System.nanoTime() - confirmNanos);
         longestNanos = 0;
@@ -211,7 +215,8 @@ final class CheckedQueue implements AutoCloseable {
                 });
     }
 
-    /// @return whether it is to be acknowledged: what a consumer has that left comes again elsewhere
+    /// @return whether to ack the message; false on a replaced consumer, whose messages are
+    ///     redelivered elsewhere
     private synchronized boolean onDelivery(Channel at, long number, boolean redelivered) {
         if (at != consumer) {
             return false;
@@ -234,7 +239,7 @@ final class CheckedQueue implements AutoCloseable {
         consumer = its;
     }
 
-    /// Publishes no more, and waits until everything is confirmed and has come.
+    /// Stops publishing, and waits until every message is confirmed and delivered.
     void stopAndDrain() throws Exception {
         stopped = true;
         publisher.join();

@@ -9,21 +9,22 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
-/// What goes wrong with a cluster of three, and how often among forty.
+/// The faults injected into a three-node cluster, each with its weight out of forty.
 enum ClusterFault {
-    /// One does nothing for less than a lease.
+    /// One node is paused for less than a lease.
     PAUSE(7),
-    /// For more than a lease.
+    /// One node is paused for longer than a lease.
     LONG_PAUSE(2),
     KILL(6),
     PLANNED_STOP(3),
     KILL_OF_ALL(1),
-    /// One hears another no more, which still hears it.
+    /// The link between two nodes fails in one direction.
     LINK_ONE_WAY(8),
     LINK(6),
-    /// One reaches no other for less than a lease, and its clients reach it.
+    /// One node is isolated from the others for less than a lease. Its clients still reach it.
     ALONE(5),
-    /// For more than a lease. Not planned: the others give up whoever beats only there, until the links are back.
+    /// One node is isolated for longer than a lease. Never planned, because the other nodes expire
+    /// the instances that send heartbeats only to it, until the partition heals.
     LONG_ALONE(0);
 
     private static final int SHORT_MS = 500;
@@ -44,9 +45,9 @@ enum ClusterFault {
         return all.subList(0, count);
     }
 
-    /// Does it, and returns when it is over and all nodes run.
+    /// Injects the fault, and returns when it is over and all nodes are running.
     ///
-    /// @return whether it had an effect
+    /// @return whether the fault had an effect
     boolean inject(List<NodeProcess> nodes, TestNetwork network, Random random, Duration lease)
             throws InterruptedException {
         int one = random.nextInt(nodes.size());
@@ -91,7 +92,7 @@ enum ClusterFault {
 
     private static boolean killAll(List<NodeProcess> nodes) {
         nodes.forEach(NodeProcess::kill);
-        // None is ready before a majority runs.
+        // Start them concurrently, because no node is ready until a majority runs.
         List<CompletableFuture<Void>> starts =
                 nodes.stream()
                         .map(

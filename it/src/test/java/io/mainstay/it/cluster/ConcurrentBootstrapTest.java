@@ -27,7 +27,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Three machines with the same configuration are switched on at once, as a StatefulSet does it: they are one cluster, and stay one whoever loses its disk.
+/// Starts three identically configured nodes at once, as a StatefulSet does. They must form one
+/// cluster, and stay one cluster whichever node loses its disk.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ConcurrentBootstrapTest {
 
@@ -57,7 +58,7 @@ class ConcurrentBootstrapTest {
                 "cluster.address=" + addresses.get(number));
     }
 
-    /// The nodes that each of them knows, with the id of their cluster.
+    /// Returns each node's view of the cluster: the cluster id and the members.
     private Set<String> clusterViews() throws IOException, InterruptedException {
         Set<String> pictures = new HashSet<>();
         for (NodeProcess node : nodes) {
@@ -74,7 +75,7 @@ class ConcurrentBootstrapTest {
         return pictures;
     }
 
-    /// A raft group in which only two of them vote would be lost with one.
+    /// A raft group with only two voters would lose its quorum with one node.
     private void awaitVoters() {
         Conditions.await(
                 "three voters in everything that is copied",

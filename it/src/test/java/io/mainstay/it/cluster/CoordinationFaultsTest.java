@@ -26,8 +26,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Clients of ZooKeeper and of locks on three nodes that are killed, stopped and paused, the leader of their tree first: no session ends, no watch is lost, a register that is
-/// read after a `sync` shows what anybody was told before, and tokens of a lock only rise. In the end two nodes are away, and who can live with it reads at the third.
+/// Runs ZooKeeper and lock clients on three nodes that are killed, stopped and paused, starting
+/// with the leader of the znode tree.
+///
+/// No session may expire and no watch may be lost. A read after `sync` must see every version that
+/// any client saw before, and fencing tokens must only increase. Finally two nodes are killed, and
+/// read-only clients read from the third.
 @ExtendWith(ClusterPermit.class)
 class CoordinationFaultsTest {
 
@@ -36,7 +40,7 @@ class CoordinationFaultsTest {
     private static final int LOCK_HANDOVERS = 500;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /// Where the tree is: the first raft group of services.
+    /// Finds the leader of the first service raft group, which hosts the tree.
     private static final Pattern LEADER =
             Pattern.compile("\"name\":\"services 1\",\"leader\":(\\d+)");
 
@@ -82,7 +86,7 @@ class CoordinationFaultsTest {
                     });
             for (int fault = 0; fault < FAULTS; fault++) {
                 Fault kind = Fault.values()[fault % Fault.values().length];
-                // The leader, or anybody.
+                // The first faults hit the leader, and later ones a random node.
                 int victim = fault < 2 ? leader(cluster) : random.nextInt(3);
                 inject(kind, cluster.nodes().get(victim), random);
                 awaitAllWatch(clients);
@@ -98,7 +102,7 @@ class CoordinationFaultsTest {
             assertThat(clients.getFirst().rootChildren())
                     .contains("client0", "client1")
                     .doesNotContain("client2");
-            // Nothing is to change any more: the last node must have all of it.
+            // Stop all writes, because the last node must have the complete state.
             while (!lockers.isEmpty()) {
                 lockers.removeLast().close();
             }
@@ -147,7 +151,7 @@ class CoordinationFaultsTest {
                                 return Integer.parseInt(leader.group(1)) - 1;
                             }
                         } catch (IOException away) {
-                            // The next one may know.
+                            // Try the next node.
                         }
                     }
                     return null;

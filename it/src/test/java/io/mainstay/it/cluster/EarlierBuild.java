@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The program as it was at an earlier commit, built from this repository's own history: takes minutes.
+/// Builds the program at an earlier commit of this repository. A build takes minutes.
 final class EarlierBuild {
 
-    /// The first that has copies of queues, and can finalize an upgrade.
+    /// The first commit that replicates queues and can finalize an upgrade.
     static final String FIRST_WITH_REPLICAS = "1a666bbf";
 
     private static final Path REPOSITORY = Path.of("..");
@@ -29,9 +29,9 @@ final class EarlierBuild {
                 == 0;
     }
 
-    /// Its class path.
+    /// Builds the commit and returns its class path.
     ///
-    /// @param directory gets sources and classes
+    /// @param directory receives the sources and classes
     static String classpath(Path directory, String commit) throws IOException, InterruptedException {
         Path sources = Files.createDirectories(directory.resolve("earlier"));
         Path archive = directory.resolve("earlier.tar");

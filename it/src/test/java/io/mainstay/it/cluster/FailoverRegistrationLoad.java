@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Registers instances all the time, at the next node when one does not answer, and knows which were acknowledged. Their leases outlast the test.
+/// Registers instances continuously, fails over to the next node when one does not respond, and
+/// records which were acknowledged. Their leases outlast the test.
 final class FailoverRegistrationLoad implements AutoCloseable {
 
     private static final int INSTANCES = 500;
@@ -74,7 +75,7 @@ final class FailoverRegistrationLoad implements AutoCloseable {
                 == 204;
     }
 
-    /// How many registrations were answered.
+    /// Returns the number of registrations that got a response.
     long responseCount() {
         return responses.get();
     }

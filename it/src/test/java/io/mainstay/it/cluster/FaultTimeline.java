@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/// What goes wrong with a cluster over time, and what its clients notice of it.
+/// Records a cluster's faults over time, and the gaps in progress that its clients saw.
 final class FaultTimeline implements AutoCloseable {
 
     private static final long SAMPLE_MS = 10;
     private static final long STALL_MS = 100;
 
-    /// A fault from its beginning until all nodes are whole again, in milliseconds since the timeline began.
+    /// A fault from its start until all nodes have recovered, in milliseconds since the timeline
+    /// began.
     record FaultEvent(String description, long fromMs, long toMs) {}
 
     @FunctionalInterface
@@ -28,7 +29,7 @@ final class FaultTimeline implements AutoCloseable {
 
     FaultTimeline(List<ProgressTracker> lanes) {
         this.lanes.addAll(lanes);
-        // Whoever looks late sees gaps that are none.
+        // Track the sampler's own stalls, because a late sample shows false gaps.
         this.lanes.add(new ProgressTracker("this machine stands still", STALL_MS, () -> samples));
         this.sampler = Thread.ofPlatform().name("timeline").start(this::sample);
     }
@@ -52,7 +53,7 @@ final class FaultTimeline implements AutoCloseable {
         lanes.forEach(lane -> lane.finish(end));
     }
 
-    /// Notes when it begins and ends, also if it fails.
+    /// Runs a fault step and records its start and end, even if it fails.
     void during(String what, Step step) throws Exception {
         long from = nowMs();
         try {

@@ -20,8 +20,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// An hour in which three nodes are killed, paused and cut off from each other, one fault after the other: nothing that was confirmed is lost. `target/faults.html` shows what
-/// clients noticed. `-Dmainstay.minutes=3` makes it shorter.
+/// Kills, pauses and partitions three nodes for an hour, one fault at a time. Nothing that was
+/// confirmed may be lost. `target/faults.html` shows the gaps that clients saw.
+/// `-Dmainstay.minutes=3` shortens the run.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class FaultsOverTimeTest {
 
@@ -30,10 +31,10 @@ class FaultsOverTimeTest {
     private static final Duration LEASE = Duration.ofSeconds(8);
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-    /// Between two faults, so that one sees which gap belongs to which.
+    /// The quiet time between faults, so that each gap can be attributed to one fault.
     private static final long CALM_MS = 3_000;
 
-    /// Gaps below are as usual.
+    /// Shorter gaps are normal.
     private static final long MIN_GAP_MS = 250;
 
     @TempDir Path directory;

@@ -5,7 +5,8 @@ import io.mainstay.client.lock.HeldLock;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Something that is written under a lock: it refuses who comes with an older token than it has seen. Thread-safe.
+/// A resource that is written under a lock. It rejects a writer whose fencing token is older than
+/// the newest one seen. Thread-safe.
 final class FencedStore {
 
     private long newest;
@@ -17,7 +18,7 @@ final class FencedStore {
         return newest;
     }
 
-    /// @param before the newest token when the lock was asked for
+    /// @param before the newest token at the time the lock was requested
     synchronized void write(HeldLock lock, long before) {
         long token = lock.token();
         if (token <= before) {
@@ -28,7 +29,7 @@ final class FencedStore {
             handovers++;
         } else {
             rejected++;
-            // Who knows that it may have lost the lock is no surprise here.
+            // A stale token is expected if the holder knows that it may have lost the lock.
             if (lock.isHeld()) {
                 violations.add("%s is held while others have had %d".formatted(lock, newest));
             }
@@ -39,12 +40,12 @@ final class FencedStore {
         return handovers;
     }
 
-    /// Writes with old tokens.
+    /// Returns the number of writes with stale tokens.
     synchronized int rejected() {
         return rejected;
     }
 
-    /// What must not happen.
+    /// Returns the invariant violations seen so far.
     synchronized List<String> violations() {
         return List.copyOf(violations);
     }

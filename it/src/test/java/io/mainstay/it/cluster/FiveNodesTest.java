@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// Of five nodes two go at once, one of them with copies of queues: clients publish, consume, register and beat on, and the cluster says what may still be lost.
+/// Fails two of five nodes at once, one of them with queue replicas. Clients keep publishing,
+/// consuming, registering and sending heartbeats, and the cluster reports its remaining fault
+/// tolerance.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class FiveNodesTest {
 

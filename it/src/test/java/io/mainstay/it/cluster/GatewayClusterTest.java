@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Three nodes are one gateway: whichever is asked, whichever leads.
+/// Tests that three nodes act as one gateway, whichever node gets the request and whichever leads.
 @ExtendWith(ClusterPermit.class)
 class GatewayClusterTest {
 
@@ -136,7 +136,8 @@ class GatewayClusterTest {
                 () -> TestHttp.get("http://127.0.0.1:" + gatewayPort(second) + "/b").body().equals("b"));
     }
 
-    /// Twenty at once and one a minute, of which each node would allow as many if it counted alone.
+    /// The limit is a burst of twenty and one request per minute. Each node would allow that many
+    /// if it counted alone.
     private static void assertRateLimitIsClusterWide(List<NodeProcess> nodes) throws Exception {
         TestHttp.Response made =
                 TestHttp.call(
@@ -160,7 +161,7 @@ class GatewayClusterTest {
         assertThat(allowed).isBetween(10, 30);
     }
 
-    /// The port opens with the first route, and each node has a free one.
+    /// The port opens with the first route, and each node picks a free one.
     private static int gatewayPort(NodeProcess node) throws Exception {
         String overview = TestHttp.get(node.httpUrl() + "/api/v1/overview").body();
         var address =

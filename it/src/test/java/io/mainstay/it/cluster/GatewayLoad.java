@@ -11,7 +11,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Clients of a gateway with many addresses, as browsers and balancers are: they ask one after the other, and the next address if a connection fails.
+/// Clients of a gateway with several addresses. Like browsers and load balancers, they send one
+/// request at a time and try the next address if a connection fails.
 final class GatewayLoad implements AutoCloseable {
 
     private static final int COUNT = 4;
@@ -73,12 +74,12 @@ final class GatewayLoad implements AutoCloseable {
         return successes.get();
     }
 
-    /// Connections that failed, each before a request that another node answered.
+    /// Returns the number of failed connections whose request another node then served.
     int failoverCount() {
         return failovers.get();
     }
 
-    /// Requests that nobody answered well.
+    /// Returns the requests that no node served successfully.
     List<String> lost() {
         return List.copyOf(lost);
     }

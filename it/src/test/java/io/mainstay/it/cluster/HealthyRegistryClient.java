@@ -2,13 +2,13 @@ package io.mainstay.it.cluster;
 
 import java.util.List;
 
-/// A client with an instance in the registry that is healthy all the time.
+/// A registry client whose instance is healthy throughout a test.
 interface HealthyRegistryClient extends AutoCloseable {
 
-    /// Of its instance, as Eureka's answers have it.
+    /// Returns the instance id as it appears in Eureka responses.
     String id();
 
-    /// What it has seen that nobody who is healthy may see; empty if all was well.
+    /// Returns what this client saw that a healthy client must never see; empty if all was well.
     List<String> violations();
 
     @Override

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// An instance that registers once and beats, as Eureka's client does with several addresses: it stays with one until that fails, and registers again where its beat is
-/// answered with 404.
+/// Registers one instance and sends its heartbeats, like a Eureka client with several addresses. It
+/// stays with one node until that fails, and registers again when a heartbeat gets a 404.
 final class HeartbeatingClient implements HealthyRegistryClient {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -26,7 +26,7 @@ final class HeartbeatingClient implements HealthyRegistryClient {
                     .connectTimeout(TIMEOUT)
                     .build();
 
-    /// When beats came for an instance that the registry had and did not know any more.
+    /// The times at which a heartbeat got a 404 although the instance had been registered.
     private final Queue<LocalTime> forgotten = new ConcurrentLinkedQueue<>();
 
     private final String id;
@@ -47,7 +47,7 @@ final class HeartbeatingClient implements HealthyRegistryClient {
         this.thread = Thread.ofPlatform().name(id).start(this::run);
     }
 
-    /// Whether a node has told it so.
+    /// Returns whether a node has acknowledged the registration.
     boolean isRegistered() {
         return registered;
     }
@@ -81,7 +81,7 @@ final class HeartbeatingClient implements HealthyRegistryClient {
         return send("POST", "apps/" + app, instance(app, id, leaseSeconds));
     }
 
-    /// A registration as Eureka's client sends it.
+    /// Returns the registration body that a Eureka client sends.
     static String instance(String app, String id, int leaseSeconds) {
         return """
         {"instance":{"instanceId":"%s","hostName":"127.0.0.1","app":"%s","ipAddr":"127.0.0.1",

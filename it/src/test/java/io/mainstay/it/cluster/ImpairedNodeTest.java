@@ -35,7 +35,8 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// One node of three is low on disk or very slow: the other two lead and serve, and all say so.
+/// Tests a three-node cluster in which one node is low on disk or very slow. The other two must
+/// lead and serve, and all nodes must report the problem.
 @ExtendWith(ClusterPermit.class)
 class ImpairedNodeTest {
 
@@ -83,7 +84,7 @@ class ImpairedNodeTest {
         }
     }
 
-    /// A starved machine causes timeouts, and warnings outside the kernel, which are right.
+    /// A starved machine causes legitimate timeouts, and warnings outside the kernel.
     private static void assertBootstrapLogs(ThreeNodeCluster cluster) {
         for (NodeProcess node : cluster.nodes()) {
             assertThat(node.process().log().lines())
@@ -121,7 +122,7 @@ class ImpairedNodeTest {
         }
     }
 
-    /// So many queues are spread over all raft groups.
+    /// Uses enough queues to cover all raft groups.
     private static void assertAllGroupsAcceptWrites(NodeProcess node) throws Exception {
         try (Connection connection = connect(node);
                 Channel channel = connection.createChannel()) {
@@ -144,7 +145,7 @@ class ImpairedNodeTest {
         try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess three = cluster.nodes().get(2);
             List<String> events = new CopyOnWriteArrayList<>();
-            // It ends with the node: the close of a blocked connection would wait.
+            // Left to die with the node, because closing a blocked connection would hang.
             Connection connection = connect(three);
             connection.addBlockedListener(events::add, () -> events.add("unblocked"));
             Channel channel = connection.createChannel();

@@ -15,7 +15,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// A node that reaches no other goes on for the clients that reach it only, and nothing of that is lost when it is back.
+/// Tests that an isolated node keeps serving the clients that can reach only it, and that none of
+/// their state is lost when the partition heals.
 class IsolatedNodeTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -42,7 +43,7 @@ class IsolatedNodeTest {
                                         }));
     }
 
-    /// Leases have to end meanwhile: over a minute.
+    /// Takes over a minute, because leases must expire during the partition.
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void instancesOnAnIsolatedNodeSurviveThePartition() throws Exception {

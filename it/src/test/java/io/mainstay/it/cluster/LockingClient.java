@@ -9,7 +9,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 
-/// Takes one lock again and again by the Java library, and writes to what it guards.
+/// Repeatedly acquires one lock through the Java library and writes to the store that it guards.
 final class LockingClient implements AutoCloseable {
 
     private static final Duration SESSION = Duration.ofSeconds(30);

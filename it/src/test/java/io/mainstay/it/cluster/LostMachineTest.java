@@ -17,7 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// A machine is lost and another takes its place while services register; a node that is taken out ends, and comes back as a new one only.
+/// Replaces a lost machine while services register. A removed node stops, and can rejoin only as a
+/// new node.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class LostMachineTest {
 

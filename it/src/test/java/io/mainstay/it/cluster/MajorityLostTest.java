@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
-/// Of three machines two are gone for good: the third goes on alone with what it knows. Should the others come back they are refused. And a backup of the whole cluster is good for one node.
+/// Tests the permanent loss of two of three machines. The third continues alone with the state it
+/// has, and rejects the other two if they return. Also restores a backup of the whole cluster to a
+/// single node.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class MajorityLostTest {
 
@@ -32,7 +34,7 @@ class MajorityLostTest {
     private static final String QUEUE = "orders";
     private static final int MESSAGES = 50;
 
-    /// A node that has not applied all entries.
+    /// Matches a node that has not applied all entries.
     private static final Pattern BEHIND = Pattern.compile("\"behind\"\\s*:\\s*[1-9]");
 
     @TempDir Path directory;
@@ -71,7 +73,7 @@ class MajorityLostTest {
             assertThat(made.exitCode()).as(made.toString()).isZero();
             awaitRegistered(two, registered);
             publish(three);
-            // Two of three confirm, and the third may be a moment behind.
+            // Two nodes are enough for a confirm, so the third may lag briefly.
             Conditions.await(
                     "everything everywhere",
                     TIMEOUT,
@@ -147,7 +149,7 @@ class MajorityLostTest {
         }
     }
 
-    /// It may be ready for a moment, before it has heard the word.
+    /// The node may be ready for a moment before it learns that it was removed.
     private static String startFailure(NodeProcess node) {
         try {
             node.restart();

@@ -15,7 +15,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// Netflix's Eureka client as it is published, with all nodes in its list.
+/// Netflix's unmodified Eureka client, configured with all nodes.
 final class NetflixEurekaClient implements HealthyRegistryClient {
 
     private static final int TIMEOUT_SECONDS = 2;
@@ -26,7 +26,7 @@ final class NetflixEurekaClient implements HealthyRegistryClient {
     private final Set<String> seen = new HashSet<>();
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
 
-    /// @param residents ids of instances that stay, once it has seen them
+    /// @param residents the ids of instances that must stay visible once this client has seen them
     NetflixEurekaClient(String id, List<String> urls, int leaseSeconds, Set<String> residents) {
         this.id = id;
         this.residents = Set.copyOf(residents);
@@ -119,7 +119,7 @@ final class NetflixEurekaClient implements HealthyRegistryClient {
         }
     }
 
-    /// The client's thread that fetches.
+    /// Runs on the client's fetch thread.
     private void onFetch() {
         Set<String> now = new HashSet<>();
         client.getApplications()

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 
-/// Registers one instance after the other, each at the next node, and knows which were acknowledged. Their leases outlast the test.
+/// Registers new instances one at a time, round-robin across the nodes, and records which were
+/// acknowledged. Their leases outlast the test.
 final class NewInstanceLoad implements AutoCloseable {
 
     private static final int LEASE_SECONDS = 3_600;
@@ -33,7 +34,7 @@ final class NewInstanceLoad implements AutoCloseable {
                     acknowledged.add(id);
                 }
             } catch (IOException away) {
-                // It may be there or not.
+                // The registration may or may not be stored.
             } catch (InterruptedException end) {
                 return;
             }

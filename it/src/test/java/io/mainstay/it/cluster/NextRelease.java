@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
-/// The present program as a later release would be: it writes a format level that this one does not know.
+/// Simulates a later release: the current program, patched to write a format level that this
+/// release does not know.
 final class NextRelease {
 
     private static final Path LEVELS =
@@ -20,9 +21,9 @@ final class NextRelease {
 
     private NextRelease() {}
 
-    /// Its class path.
+    /// Builds the patched program and returns its class path.
     ///
-    /// @param directory gets the class that differs
+    /// @param directory receives the patched class
     static String classpath(Path directory) throws IOException {
         String source = Files.readString(LEVELS);
         if (!NEWEST.matcher(source).find()) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 
-/// What the console's page of nodes offers, clicked on three real nodes.
+/// Clicks the actions of the console's nodes page on a real three-node cluster.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class NodesPageTest {
 

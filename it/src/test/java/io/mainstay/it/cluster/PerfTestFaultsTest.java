@@ -18,14 +18,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// RabbitMQ's PerfTest, which knows three nodes, goes on while the one that leads its queue is killed or hangs.
+/// Tests that RabbitMQ's PerfTest, configured with three nodes, keeps running while its queue's
+/// leader is killed or hangs.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class PerfTestFaultsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int FAULTS = 4;
 
-    /// In which it is told that messages were confirmed and came.
+    /// Matches an output line that reports confirmed and received messages.
     private static final Pattern PROGRESS_LINE =
             Pattern.compile("confirmed: [1-9]\\d* msg/s.*received: [1-9]\\d* msg/s");
 
@@ -67,7 +68,7 @@ class PerfTestFaultsTest {
                         directory.resolve("perf-test.log")));
     }
 
-    /// Until some seconds more have passed in which messages went through.
+    /// Waits for a few more seconds in which messages flowed.
     private static void awaitProgress(JavaProcess load) {
         long enough = seconds(load) + 3;
         Conditions.await(

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/// A publisher and a consumer with pika, in a process of their own, which notice nothing of faults elsewhere.
+/// Runs a pika publisher and consumer in their own process. Faults on other nodes must be invisible
+/// to them.
 final class PikaClient implements AutoCloseable {
 
     private static final String PYTHON = "/usr/bin/python3";
@@ -35,7 +36,7 @@ final class PikaClient implements AutoCloseable {
 
     private static @Nullable Boolean installed;
 
-    /// Whether this machine has pika; in CI it must.
+    /// Returns whether pika is installed. CI requires it.
     static synchronized boolean isInstalled() throws IOException, InterruptedException {
         if (installed == null) {
             installed = probeInstallation();
@@ -51,7 +52,7 @@ final class PikaClient implements AutoCloseable {
         return found;
     }
 
-    /// Publishes no more, and checks that everything came as it should.
+    /// Stops publishing and checks that all messages were delivered correctly.
     void stopAndVerify() throws IOException, InterruptedException {
         process.getOutputStream().close();
         assertThat(process.waitFor(120, TimeUnit.SECONDS)).as("pika ends").isTrue();

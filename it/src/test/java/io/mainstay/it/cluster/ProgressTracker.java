@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/// Something that clients do again and again, and the times in which it did not succeed. One thread looks.
+/// Tracks one repeated client operation and records the periods in which it never succeeded.
+/// Sampled by a single thread.
 final class ProgressTracker {
 
-    /// Times are in milliseconds since somebody began to look.
+    /// Times are in milliseconds since sampling began.
     record Gap(long fromMs, long toMs) {
         long ms() {
             return toMs - fromMs;
@@ -21,8 +22,8 @@ final class ProgressTracker {
     private long seen = -1;
     private long sinceMs;
 
-    /// @param successes how many there were; any thread
-    /// @param minGapMs shorter times without any are as usual
+    /// @param successes supplies the success count, which any thread may update
+    /// @param minGapMs the shortest period without a success that counts as a gap
     ProgressTracker(String name, long minGapMs, LongSupplier successes) {
         this.name = name;
         this.minGapMs = minGapMs;
@@ -46,7 +47,7 @@ final class ProgressTracker {
         }
     }
 
-    /// Nobody looks any more.
+    /// Records the gap that ends at `nowMs`, if it is long enough. Also called when sampling stops.
     void finish(long nowMs) {
         if (nowMs - sinceMs >= minGapMs) {
             gaps.add(new Gap(sinceMs, nowMs));
@@ -54,7 +55,7 @@ final class ProgressTracker {
         }
     }
 
-    /// In their order, after the end.
+    /// Returns the gaps in order. Complete after [#finish].
     List<Gap> gaps() {
         return gaps;
     }

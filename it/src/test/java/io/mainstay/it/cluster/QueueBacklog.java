@@ -10,7 +10,7 @@ import io.mainstay.testkit.Conditions;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Messages that wait in many queues, so that a copy of all takes a while.
+/// A backlog of messages in many queues, large enough that replicating it takes a while.
 final class QueueBacklog implements AutoCloseable {
 
     private static final int QUEUES = 24;
@@ -21,7 +21,7 @@ final class QueueBacklog implements AutoCloseable {
     private final Connection connection;
     private final Channel channel;
 
-    /// Returns when all of them are confirmed.
+    /// Publishes the backlog and returns when all messages are confirmed.
     QueueBacklog(int port) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
@@ -47,7 +47,7 @@ final class QueueBacklog implements AutoCloseable {
         return "ballast-" + queue;
     }
 
-    /// Nothing of it is lost.
+    /// Waits until every queue has all its messages.
     void awaitAllMessages() {
         for (int queue = 0; queue < QUEUES; queue++) {
             String name = name(queue);

@@ -27,7 +27,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/// The node that leads queues is killed, stopped and paused, again and again. Clients at the others notice pauses only, and one that loses its node goes on at the next one.
+/// Repeatedly kills, stops and pauses a node that leads queues. Clients on other nodes must see
+/// only pauses. A client that loses its node must continue on the next one.
 @ExtendWith(ClusterPermit.class)
 class QueueFaultsTest {
 
@@ -37,7 +38,7 @@ class QueueFaultsTest {
     private static final int PER_SECOND = LONG ? 300 : 30;
     private static final int MIN_CONFIRMED = (LONG ? 1_250 : 200) * FAULTS;
 
-    /// A fault without a pause of that length was none.
+    /// A fault counts only if it causes a pause at least this long.
     private static final Duration MIN_EFFECTIVE_PAUSE = Duration.ofMillis(150);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -49,12 +50,12 @@ class QueueFaultsTest {
 
     private enum Fault {
         PAUSE(14),
-        /// So long that the others elect another leader.
+        /// Long enough for the other nodes to elect a new leader.
         LONG_PAUSE(1),
         KILL(4),
         PLANNED_STOP(1);
 
-        /// Among twenty.
+        /// The weight out of twenty.
         private final int times;
 
         Fault(int times) {
@@ -84,7 +85,7 @@ class QueueFaultsTest {
             application = new RecoveringApplication(nodes, "orders");
             await(100);
             for (int fault = 0; effective() < FAULTS || confirmed() < MIN_CONFIRMED; fault++) {
-                // Queues are led by different nodes: each has its turn.
+                // Different nodes lead the queues, so rotate through the queues.
                 NodeProcess leader = cluster.leader(queues.get(fault % QUEUES).name);
                 int next = (nodes.indexOf(leader) + 1) % nodes.size();
                 for (CheckedQueue queue : queues) {
@@ -140,7 +141,8 @@ class QueueFaultsTest {
                 });
     }
 
-    /// A node that stood still while a queue was declared has it for the next client that asks.
+    /// Checks that a node that was paused while a queue was declared has that queue for its next
+    /// client.
     private static void assertCatchesUpOnDeclarations(NodeProcess behind, NodeProcess other) throws Exception {
         try (Connection early = connect(behind);
                 Connection declaring = connect(other);
@@ -172,7 +174,7 @@ class QueueFaultsTest {
         return queues.stream().mapToLong(queue -> queue.confirmed.get()).sum();
     }
 
-    /// Until each queue goes on, or something is wrong.
+    /// Waits until every queue makes progress or a violation is seen.
     private void await(long more) {
         long enough = confirmed() + more;
         Map<CheckedQueue, Long> before = new HashMap<>();
@@ -201,7 +203,7 @@ class QueueFaultsTest {
         return plan.remove();
     }
 
-    /// Does it, and waits until the queues go on before the node is back.
+    /// Injects the fault, and waits for the queues to make progress before the node returns.
     private void inject(Fault kind, NodeProcess node, Random random) throws InterruptedException {
         queues.forEach(CheckedQueue::longestPause);
         switch (kind) {

@@ -17,7 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Two of three nodes are away: clients of ZooKeeper that said that they can live with it read at the third, and go on with their session when there is a majority again.
+/// Checks ZooKeeper's read-only mode with two of three nodes down. Clients that allow it read from
+/// the third node, and resume their session once there is a majority again.
 final class ReadOnlyModeScenario {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -39,7 +40,8 @@ final class ReadOnlyModeScenario {
         return new ZooKeeper(addresses, SESSION_MS, event -> {}, true);
     }
 
-    /// A node that is behind a client refuses it, as ZooKeeper does: what it has not seen it will not see without the others.
+    /// Like ZooKeeper, a node rejects a client that has seen newer state. The node cannot catch up
+    /// without the others.
     private static void awaitOwn(List<NodeProcess> last) throws Exception {
         try (ZooKeeper there = client(last)) {
             await(there, States.CONNECTED);
@@ -47,7 +49,7 @@ final class ReadOnlyModeScenario {
         }
     }
 
-    /// Kills the first two nodes, and starts the first again.
+    /// Kills the first two nodes, then restarts the first.
     static void run(List<NodeProcess> nodes) throws Exception {
         try (ZooKeeper old = client(nodes)) {
             await(old, States.CONNECTED);

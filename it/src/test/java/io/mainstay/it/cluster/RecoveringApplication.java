@@ -27,7 +27,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// An application that knows all nodes and may lose its own: RabbitMQ's client for Java recovers its connections, and it publishes again what was not confirmed when one broke.
+/// An application that is configured with all nodes and may lose the one it uses. RabbitMQ's Java
+/// client recovers its connections, and the application republishes the messages that were
+/// unconfirmed at the time.
 final class RecoveringApplication implements AutoCloseable {
 
     private static final int MAX_UNCONFIRMED = 50;
@@ -42,20 +44,22 @@ final class RecoveringApplication implements AutoCloseable {
     private final Connection consuming;
     private final Channel channel;
 
-    /// By the number of the channel that they are confirmed under.
+    /// Message numbers by the channel's publish sequence number.
     private final ConcurrentSkipListMap<Long, Long> unconfirmed = new ConcurrentSkipListMap<>();
 
-    /// Not published, as the connection broke before. Of the publisher.
+    /// Messages not yet published because the connection was broken. Confined to the publisher
+    /// thread.
     private final List<Long> deferred = new ArrayList<>();
 
     private final Set<Long> confirmed = ConcurrentHashMap.newKeySet();
 
-    /// Published a second time, so that nobody can mark them.
+    /// Messages published a second time. The broker cannot flag these duplicates as redelivered.
     private final Set<Long> republished = ConcurrentHashMap.newKeySet();
 
     private final Set<Long> seen = ConcurrentHashMap.newKeySet();
 
-    /// Came without a mark. What waited in the client when its connection broke may reach us after its second delivery.
+    /// Messages that arrived without the redelivered flag. A delivery buffered in the client when
+    /// its connection broke may arrive after its own redelivery.
     private final Set<Long> firstDeliveries = ConcurrentHashMap.newKeySet();
 
     private final List<String> violations = new CopyOnWriteArrayList<>();
@@ -132,14 +136,15 @@ final class RecoveringApplication implements AutoCloseable {
                     send(next++);
                 }
             } catch (IOException | AlreadyClosedException broken) {
-                // It is open and unconfirmed, and goes again after the recovery.
+                // The message stays unconfirmed and is republished after the recovery.
             } catch (InterruptedException end) {
                 return;
             }
         }
     }
 
-    /// Numbers of the channel begin anew with its recovery: until what is open was taken out, none of the new ones is given.
+    /// Publish sequence numbers restart when the channel recovers. No new one is used until the old
+    /// unconfirmed entries have been removed.
     private void send(long number) throws IOException {
         synchronized (unconfirmed) {
             if (recovering) {
@@ -163,7 +168,7 @@ final class RecoveringApplication implements AutoCloseable {
                     try {
                         its.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
                     } catch (AlreadyClosedException broken) {
-                        // It comes again.
+                        // The message is redelivered.
                     }
                 };
         its.basicConsume(queue, false, came, tag -> violations.add("the consumer was cancelled"));
@@ -173,7 +178,8 @@ final class RecoveringApplication implements AutoCloseable {
         if (!redelivered && !firstDeliveries.add(number) && !republished.contains(number)) {
             violations.add("message %d comes again and is not marked".formatted(number));
         }
-        // Marked ones were with a consumer whose end was noticed after the next one had begun.
+        // Redeliveries may be out of order: the broker may notice a lost consumer only after its
+        // successor has started.
         if (seen.add(number) && !redelivered && !republished.contains(number)) {
             if (number < last) {
                 violations.add("message %d comes after %d".formatted(number, last));
@@ -182,17 +188,17 @@ final class RecoveringApplication implements AutoCloseable {
         }
     }
 
-    /// Messages that were confirmed by now.
+    /// Returns the number of messages confirmed so far.
     long confirms() {
         return confirmed.size();
     }
 
-    /// Messages that came by now.
+    /// Returns the number of messages received so far.
     long arrivals() {
         return seen.size();
     }
 
-    /// Publishes no more, and checks that everything came.
+    /// Stops publishing and checks that every confirmed message was received.
     String stopAndVerify() throws InterruptedException {
         stopped = true;
         publisher.join(TIMEOUT);

@@ -18,18 +18,19 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Lets everything fail that can in a cluster of three, one after the other, while clients of all kinds live on it. A program, since it has a network of its own
-/// where the system allows that.
+/// Injects every kind of fault into a three-node cluster, one at a time, while registry clients of
+/// all kinds use it. It is a separate program so that it can have its own network namespace where
+/// the system allows that.
 final class RegistryFaultsProgram {
 
-    /// A file in the folder that says why the program failed.
+    /// The file in the working directory that receives the reason for a failure.
     static final String FAILURE = "failure.txt";
 
     private static final int HEARTBEATING_CLIENTS = 6;
     private static final Duration LEASE = Duration.ofSeconds(12);
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-    /// How long somebody healthy may be missing in a node's answers.
+    /// The longest time that a healthy instance may be missing from a node's responses.
     private static final Duration RECONNECT = Duration.ofSeconds(10);
 
     private final ThreeNodeCluster cluster;
@@ -40,11 +41,11 @@ final class RegistryFaultsProgram {
         this.cluster = cluster;
     }
 
-    /// @param args a folder, how many faults, a seed
+    /// @param args a directory, the number of faults, a seed
     public static void main(String[] args) throws Exception {
         Path directory = Path.of(args[0]);
         int faults = Integer.parseInt(args[1]);
-        // Libraries leave threads behind.
+        // Exit explicitly, because libraries leave threads running.
         int exit = 0;
         try {
             run(new NamespaceNetwork(3, directory), directory, faults, Long.parseLong(args[2]));
@@ -96,8 +97,7 @@ final class RegistryFaultsProgram {
                     newcomers.acknowledged().size(),
                     longestMs);
         }
-        // One that came to nothing, as a cut of a connection that was just being opened, may
-        // happen.
+        // A few faults may have no effect, such as cutting a connection that was just being opened.
         assertThat(counts.values().stream().mapToInt(Integer::intValue).sum())
                 .isGreaterThanOrEqualTo(faults - 2);
     }
@@ -109,7 +109,7 @@ final class RegistryFaultsProgram {
         return plan;
     }
 
-    /// All clients are there, and each node shows them.
+    /// Starts all clients and waits until every node lists them.
     private void startClients(Path directory) {
         int lease = (int) LEASE.toSeconds();
         Set<String> beating = new TreeSet<>();

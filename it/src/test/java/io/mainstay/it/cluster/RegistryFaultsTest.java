@@ -19,14 +19,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Three nodes lose one another in every way: no acknowledged registration is lost, nobody healthy is missing, and no registry is ever empty.
+/// Tests three nodes under every kind of fault. No acknowledged registration may be lost, no
+/// healthy instance may be missing, and no registry may ever be empty.
 @ExtendWith(ClusterPermit.class)
 class RegistryFaultsTest {
 
     private static final int FAULTS =
             Boolean.getBoolean("mainstay.long") ? 400 : Integer.getInteger("faults", 1);
 
-    /// Links that are cut by proxies, also where the system allows better.
+    /// Whether to cut links with proxies even where network namespaces are available.
     private static final boolean PROXIED = Boolean.getBoolean("proxied");
 
     @TempDir Path directory;

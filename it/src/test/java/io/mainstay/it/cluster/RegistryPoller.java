@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Asks one node for everything again and again, as Eureka's clients do, and notes who was missing in its answers.
+/// Polls one node for the full registry, as Eureka clients do, and records which instances were
+/// missing.
 final class RegistryPoller implements AutoCloseable {
 
     private static final Pattern ID = Pattern.compile("\"instanceId\"\\s*:\\s*\"([^\"]+)\"");
@@ -31,8 +32,8 @@ final class RegistryPoller implements AutoCloseable {
     private final Thread thread;
     private volatile boolean stopped;
 
-    /// @param residents ids that each answer should have
-    /// @param maxAbsence how long one may be missing
+    /// @param residents the ids that every response should contain
+    /// @param maxAbsence how long an instance may be missing
     RegistryPoller(NodeProcess node, Set<String> residents, Duration maxAbsence) {
         this.node = node;
         this.residents = Set.copyOf(residents);
@@ -40,7 +41,7 @@ final class RegistryPoller implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("watch " + node.address()).start(this::run);
     }
 
-    /// @throws IOException if the node does not answer with the whole registry
+    /// @throws IOException if the node does not return the full registry
     static Set<String> fetchIds(NodeProcess node) throws IOException, InterruptedException {
         TestHttp.Response response = TestHttp.get(node.eurekaUrl() + "apps/");
         if (response.status() != 200) {
@@ -59,7 +60,7 @@ final class RegistryPoller implements AutoCloseable {
             try {
                 check(fetchIds(node));
             } catch (IOException away) {
-                // Who does not answer says nothing wrong.
+                // An unreachable node is not a violation.
             } catch (InterruptedException end) {
                 return;
             }
@@ -95,7 +96,7 @@ final class RegistryPoller implements AutoCloseable {
         }
     }
 
-    /// How long somebody was missing; 0 if nobody ever was.
+    /// Returns the longest time that an instance was missing, or 0 if none was.
     long longestMs() {
         return longestMs.get();
     }

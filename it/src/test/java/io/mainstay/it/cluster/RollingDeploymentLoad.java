@@ -5,7 +5,8 @@ import io.mainstay.testkit.NodeProcess;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Registers one instance after the other while nodes come and go, as a rolling deployment does, and keeps all of them beating.
+/// Registers instances one at a time, like a rolling deployment, while nodes join and leave. Keeps
+/// sending heartbeats for all of them.
 final class RollingDeploymentLoad implements AutoCloseable {
 
     private static final int MAX_INSTANCES = 40;
@@ -16,7 +17,7 @@ final class RollingDeploymentLoad implements AutoCloseable {
     private final Thread thread;
     private volatile boolean stopped;
 
-    /// @param nodes that clients know; must not change meanwhile
+    /// @param nodes the nodes that the clients use; the list must not change afterwards
     RollingDeploymentLoad(String app, List<NodeProcess> nodes) {
         this.thread =
                 Thread.ofPlatform()
@@ -44,7 +45,7 @@ final class RollingDeploymentLoad implements AutoCloseable {
         clients.add(client);
     }
 
-    /// Those that were told to be registered by now.
+    /// Returns the ids of the instances whose registration has been acknowledged.
     synchronized List<String> registered() {
         return clients.stream().filter(HeartbeatingClient::isRegistered).map(HeartbeatingClient::id).toList();
     }

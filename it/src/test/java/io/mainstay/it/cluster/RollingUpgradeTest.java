@@ -22,14 +22,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// Three nodes of one release become nodes of a later one while services register and beat, and messages go through a queue. One goes back, and until the upgrade is finalized it may.
+/// Upgrades three nodes to a later release while services register and send heartbeats and messages
+/// flow through a queue. One node is rolled back, which is allowed until the upgrade is finalized.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class RollingUpgradeTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int PER_SECOND = 100;
 
-    /// A file with the class path of an earlier program; without it one is built.
+    /// A file with the class path of an earlier build. If it is not set, the test builds one.
     private static final String EARLIER = System.getProperty("mainstay.earlier", "");
 
     @TempDir Path directory;
@@ -38,7 +39,7 @@ class RollingUpgradeTest {
         return new CliRunner(directory).run(Map.of("MAINSTAY_SERVER", node.httpUrl()), command);
     }
 
-    /// As an operator does it: applications are at another node first.
+    /// Moves the applications to another node first, as an operator would.
     static void replace(ThreeNodeCluster cluster, CheckedQueue queue, NodeProcess node, String classpath)
             throws Exception {
         List<NodeProcess> nodes = cluster.nodes();
@@ -71,7 +72,7 @@ class RollingUpgradeTest {
         roll(earlier, JavaProcess.sameClasspath(), nodes -> assertNoDowngrade(nodes, earlier));
     }
 
-    /// The present release has written what the earlier one does not know.
+    /// Checks that the earlier release cannot start on data written in the current format.
     private void assertNoDowngrade(List<NodeProcess> nodes, String earlier) throws Exception {
         CliRunner.Result ended =
                 runCli(nodes.getFirst(), "queue", "create", "near", "--argument", "x-copies=1");

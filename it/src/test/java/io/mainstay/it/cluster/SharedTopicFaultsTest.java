@@ -25,7 +25,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Each node of three is killed in turn while a member of a share group has records in hand. What it had settled never comes again, and all others do.
+/// Kills each of three nodes in turn while a share group member has unacked records. Settled
+/// records must never be redelivered, and all others must be.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SharedTopicFaultsTest {
 

@@ -16,7 +16,7 @@ import java.util.List;
 /// node's mount namespace, and ends with the process.
 final class SmallDisk {
 
-    /// For all nodes: the watermark is half of this disk.
+    /// Settings for all nodes. The watermark is half the size of this disk.
     static final String[] SETTINGS = {"disk.watermark-bytes=256MiB", "journal.segment-bytes=16MiB"};
 
     private static final int MIB = 1 << 20;

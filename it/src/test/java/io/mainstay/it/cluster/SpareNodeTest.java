@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Of four nodes three have copies of queues. The fourth takes the place of one of them, or its copies only, and leaders go where there is less to do, while clients publish and consume.
+/// Tests a four-node cluster in which three nodes have queue replicas. The fourth replaces one of
+/// them or takes over only its replicas, and leaders move to less loaded nodes. Clients publish and
+/// consume throughout.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SpareNodeTest {
 
@@ -83,14 +85,14 @@ class SpareNodeTest {
                 queue.stopAndDrain();
                 assertThat(queue.violations).isEmpty();
             }
-            // A start does not bring them back.
+            // A restart does not bring the replicas back.
             assertThat(one.terminate()).isTrue();
             one.restart();
             awaitMoved(two);
         }
     }
 
-    /// Somebody takes the move back, then the node that gets the copies is killed, and the one that gives them.
+    /// An operator cancels the move. Then the target node is killed, and then the source node.
     @Test
     void replicaMoveSurvivesKillsOfItsSourceAndTarget() throws Exception {
         try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory, "cluster.copy-bytes-per-second=1MiB")) {
@@ -131,7 +133,7 @@ class SpareNodeTest {
         }
     }
 
-    /// The fourth node has some of the copies, and not all.
+    /// Waits until the fourth node has some, but not all, of the replicas.
     private static void awaitHalfWay(NodeProcess asked) {
         awaitMoving(asked, "movetofour,whichhasthoseof[1-7]of8raftgroups");
     }
@@ -149,7 +151,7 @@ class SpareNodeTest {
                                 .find());
     }
 
-    /// All nodes are there, and the first one has no copies.
+    /// Waits until all nodes are up and the first one has no replicas.
     private static void awaitMoved(NodeProcess asked) {
         Conditions.await(
                 "copies that are elsewhere",

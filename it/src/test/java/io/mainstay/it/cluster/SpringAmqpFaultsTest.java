@@ -17,7 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// The example `spring-amqp`, which knows three nodes, while the one that leads its queues is killed in the middle of orders: every order is paid, and none twice.
+/// Runs the example `spring-amqp` on three nodes and kills the leader of its queues during orders.
+/// Every order must be paid exactly once.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SpringAmqpFaultsTest {
 

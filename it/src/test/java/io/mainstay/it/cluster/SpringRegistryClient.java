@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A whole Spring Boot application that knows all nodes, and what it saw of the others.
+/// A complete Spring Boot application that is configured with all nodes and records which other
+/// instances it saw.
 final class SpringRegistryClient implements HealthyRegistryClient {
 
     private final DemoServiceProcess service;
@@ -18,9 +19,9 @@ final class SpringRegistryClient implements HealthyRegistryClient {
         this.service = service;
     }
 
-    /// With Spring Cloud's own Eureka client.
+    /// Launches an application with Spring Cloud's own Eureka client.
     ///
-    /// @param urls of Eureka at all nodes, with commas
+    /// @param urls the Eureka URLs of all nodes, comma-separated
     static SpringRegistryClient stock(Path logs, String urls, int leaseSeconds) {
         return new SpringRegistryClient(
                 DemoServiceProcess.launch(
@@ -30,17 +31,16 @@ final class SpringRegistryClient implements HealthyRegistryClient {
                         "notification",
                         urls,
                         "--eureka.instance.lease-expiration-duration-in-seconds=" + leaseSeconds,
-                        // It would wait three minutes for a machine that is gone without a word.
-                        // And it gives
-                        // a beat up when the next one is due, after a second here: only a call that
-                        // ends sooner goes on to another node.
+                        // By default the client waits three minutes for an unreachable machine. It
+                        // also abandons a heartbeat when the next is due, after one second here, so
+                        // only a call that fails sooner is retried on another node.
                         "--eureka.client.timeout.connect-timeout=400",
                         "--eureka.client.timeout.socket-timeout=400"));
     }
 
-    /// With our starter.
+    /// Launches an application with our starter.
     ///
-    /// @param addresses of the streaming protocol at all nodes, with commas
+    /// @param addresses the streaming protocol addresses of all nodes, comma-separated
     static SpringRegistryClient starter(Path logs, String addresses) {
         return new SpringRegistryClient(
                 DemoServiceProcess.launchStreaming(

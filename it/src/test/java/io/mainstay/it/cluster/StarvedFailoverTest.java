@@ -19,8 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A leader is killed or cut off while busy loops take most of the processor. Nothing is lost; the
-/// longest pause of confirms is printed. `-Dhogs=N` sets the loops for each core.
+/// Kills or isolates a leader while busy loops use most of the CPU. Nothing may be lost, and the
+/// longest pause in confirms is printed. `-Dhogs=N` sets the number of loops per core.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 @ExtendWith(ClusterPermit.class)
 class StarvedFailoverTest {

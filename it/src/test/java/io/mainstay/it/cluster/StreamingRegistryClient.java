@@ -11,7 +11,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// Our Java library: registers, and is told of a service whose instances are healthy all the time.
+/// A client of our Java library that registers an instance and subscribes to a service whose
+/// instances are always healthy.
 final class StreamingRegistryClient implements HealthyRegistryClient {
 
     private final String id;
@@ -19,7 +20,7 @@ final class StreamingRegistryClient implements HealthyRegistryClient {
     private final Set<String> seen = new HashSet<>();
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
 
-    /// @param addresses of the streaming protocol at all nodes
+    /// @param addresses the streaming protocol addresses of all nodes
     StreamingRegistryClient(String id, List<String> addresses, String watched) {
         this.id = id;
         this.client = MainstayClient.connect(ClientOptions.builder().addresses(addresses).build());
@@ -27,7 +28,7 @@ final class StreamingRegistryClient implements HealthyRegistryClient {
         client.subscribe(watched).onChange(this::onChange);
     }
 
-    /// The client's one thread for listeners.
+    /// Runs on the client's single listener thread.
     private void onChange(ServiceView view) {
         Set<String> now = new HashSet<>();
         view.instances().forEach(instance -> now.add(instance.instanceId()));

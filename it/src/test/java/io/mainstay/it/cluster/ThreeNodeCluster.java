@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A node that two others have joined as people do it, each a process of its own.
+/// A cluster of three node processes, formed as an operator would: one node starts and two others
+/// join it.
 public final class ThreeNodeCluster implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -25,7 +26,7 @@ public final class ThreeNodeCluster implements AutoCloseable {
 
     private static final Pattern HEALTHY = Pattern.compile("\"state\"\\s*:\\s*\"HEALTHY\"");
 
-    /// Of a queue: a node by its name.
+    /// Matches the name of a queue's leader node.
     private static final Pattern LEADER = Pattern.compile("\"leader\"\\s*:\\s*\"(\\w+)\"");
 
     private static final List<String> NAMES = List.of("one", "two", "three");
@@ -35,22 +36,22 @@ public final class ThreeNodeCluster implements AutoCloseable {
     private final Path home;
     private final String[] settings;
 
-    /// Where the others join.
+    /// The peer address at which other nodes join.
     private final String address;
 
-    /// Returns when all nodes vote in everything that is copied.
+    /// Starts the cluster and returns when every node is a voter in every replicated raft group.
     ///
-    /// @param settings of each node, `key=value`
+    /// @param settings `key=value` settings for every node
     public ThreeNodeCluster(Path home, String... settings) throws Exception {
         this(home, List.of(TestHost.local(), TestHost.local(), TestHost.local()), settings);
     }
 
-    /// As the other, each node on a host of its own.
+    /// Starts the cluster with each node on its own host.
     ThreeNodeCluster(Path home, List<TestHost> hosts, String... settings) throws Exception {
         this(JavaProcess.sameClasspath(), home, hosts, settings);
     }
 
-    /// @param classpath of the program that they run
+    /// @param classpath the class path of the program that the nodes run
     ThreeNodeCluster(String classpath, Path home, List<TestHost> hosts, String... settings) throws Exception {
         this.classpath = classpath;
         this.home = home;
@@ -62,7 +63,7 @@ public final class ThreeNodeCluster implements AutoCloseable {
         awaitVoters();
     }
 
-    /// Starts one more node in the folder of that name.
+    /// Starts one more node, in the directory `name`.
     NodeProcess join(String name, String... more) throws IOException, InterruptedException {
         return join(name, TestHost.local(), more);
     }
@@ -72,7 +73,8 @@ public final class ThreeNodeCluster implements AutoCloseable {
         return start(name, host, with(more, JoinSettings.request(nodes.getFirst(), address)));
     }
 
-    /// Of a node that runs another program; ours gets it by itself.
+    /// Adds the quick-start flag for a node that runs another build. The current build gets it
+    /// automatically.
     private static List<String> withQuickStart(List<String> flags) {
         List<String> all = new ArrayList<>(flags);
         all.add(NodeProcess.C1_ONLY_FLAG);
@@ -104,7 +106,7 @@ public final class ThreeNodeCluster implements AutoCloseable {
         return all;
     }
 
-    /// The node of that name is none of the cluster any more.
+    /// Waits until the named node is no longer a cluster member.
     void awaitRemoved(String name) {
         Conditions.await(
                 "the end of " + name,
@@ -127,11 +129,11 @@ public final class ThreeNodeCluster implements AutoCloseable {
         while (groups.find()) {
             three += groups.group(1).split(",").length == 3 ? 1 : 0;
         }
-        // The registry's eight and the one for all, and eight with queues.
+        // The registry's eight raft groups and the meta group, plus eight data groups.
         return three >= (List.of(settings).contains("cluster.replicas=false") ? 9 : 17);
     }
 
-    /// The node that leads a durable queue.
+    /// Returns the node that leads a durable queue.
     NodeProcess leader(String queue) {
         String name =
                 Conditions.awaitValue(
@@ -146,7 +148,7 @@ public final class ThreeNodeCluster implements AutoCloseable {
         return nodes.get(NAMES.indexOf(name));
     }
 
-    /// All nodes are there, and have what the others have.
+    /// Waits until all nodes are up and have caught up.
     public void awaitHealth() {
         Conditions.await(
                 "a cluster of which any node may be lost",
@@ -157,7 +159,7 @@ public final class ThreeNodeCluster implements AutoCloseable {
                                 .isPresent());
     }
 
-    /// What the first node that answers says.
+    /// Returns the body from the first node that responds with 200.
     private Optional<String> getFromAnyNode(String path) throws InterruptedException {
         for (NodeProcess node : nodes) {
             try {
@@ -166,7 +168,7 @@ public final class ThreeNodeCluster implements AutoCloseable {
                     return Optional.of(response.body());
                 }
             } catch (IOException away) {
-                // The next one, then.
+                // Try the next node.
             }
         }
         return Optional.empty();
@@ -176,7 +178,7 @@ public final class ThreeNodeCluster implements AutoCloseable {
         return nodes;
     }
 
-    /// As users write them into one line, this one first.
+    /// Returns the comma-separated Eureka URLs of all nodes, starting with node `first`.
     String eurekaUrls(int first) {
         List<String> urls = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {

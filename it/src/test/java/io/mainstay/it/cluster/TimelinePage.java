@@ -9,20 +9,20 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A [FaultTimeline] as a page for browsers: a picture with a bar for each gap, the higher the
-/// longer, and a table of the gaps by fault.
+/// Renders a [FaultTimeline] as an HTML page: a chart with one bar per gap, taller for longer gaps,
+/// and a table of the gaps by fault.
 record TimelinePage(String title, long lengthMs, List<FaultEvent> faults, List<ProgressTracker> lanes) {
 
     private static final int LABELS = 210;
     private static final int WIDTH = 1_000;
     private static final int LANE = 38;
 
-    /// Room for two lines of names: faults lie close to each other.
+    /// Room for two rows of labels, because faults are close together.
     private static final int HEADER_HEIGHT = 44;
 
     private static final int NAME = 13;
 
-    /// How long a line of the picture may be, in minutes.
+    /// The possible time spans of one chart row, in minutes.
     private static final int[] MINUTES = {1, 2, 3, 5, 10, 15, 30, 60};
 
     private static final int MAX_LINES = 6;
@@ -129,7 +129,7 @@ record TimelinePage(String title, long lengthMs, List<FaultEvent> faults, List<P
         page.append("</svg>");
     }
 
-    /// Where a time is in one line of the picture.
+    /// Maps times to x coordinates in one chart row.
     private record Scale(long fromMs, long toMs) {
         boolean has(long from, long to) {
             return from < toMs && to > fromMs;
@@ -140,13 +140,13 @@ record TimelinePage(String title, long lengthMs, List<FaultEvent> faults, List<P
             return LABELS + (double) WIDTH * (inside - fromMs) / (toMs - fromMs);
         }
 
-        /// Never too thin to be seen.
+        /// Has a minimum, so that every bar is visible.
         double width(long from, long to) {
             return Math.max(1.5, x(to) - x(from));
         }
     }
 
-    /// A tenth of a second is low, a hundred seconds fill the lane.
+    /// Uses a logarithmic scale from 0.1 s to 100 s, which fills the lane.
     private static double height(long ms) {
         double tens = Math.log10(Math.max(100, ms) / 100.0);
         return 4 + Math.min(3, tens) / 3 * (LANE - 12);
@@ -173,7 +173,7 @@ record TimelinePage(String title, long lengthMs, List<FaultEvent> faults, List<P
                 text(words));
     }
 
-    /// First letters: there is no room for more.
+    /// Returns the initials, because there is no room for more.
     private static String shortName(String what) {
         StringBuilder letters = new StringBuilder();
         for (String word : what.split(" ")) {
@@ -211,11 +211,11 @@ record TimelinePage(String title, long lengthMs, List<FaultEvent> faults, List<P
                 "</table><p>The longest gap that began with a fault or before the next one: median and most, over all faults of a kind. 0 s: none was longer than usual.</p>");
     }
 
-    /// The longest gap of a lane from the beginning of a fault to that of the next one.
+    /// Returns a lane's longest gap between the start of a fault and the start of the next.
     private long longest(ProgressTracker lane, int fault) {
         long from = faults.get(fault).fromMs();
         long to = fault + 1 < faults.size() ? faults.get(fault + 1).fromMs() : Long.MAX_VALUE;
-        // A gap begins with the last success, which comes a moment before the fault.
+        // Select gaps by their end: a gap starts at the last success, just before the fault.
         return lane.gaps().stream()
                 .filter(gap -> gap.toMs() > from && gap.toMs() <= to)
                 .mapToLong(Gap::ms)

@@ -12,7 +12,7 @@ class TimelineTest {
     private final AtomicLong count = new AtomicLong();
     private final ProgressTracker lane = new ProgressTracker("a < b", 100, count::get);
 
-    /// Successes at these times.
+    /// Records a success at each of these times.
     private void succeed(long... times) {
         for (long at : times) {
             count.incrementAndGet();

@@ -26,14 +26,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/// ZooKeeper's client with all nodes in its connect string. It has an ephemeral znode, changes and reads a register that all clients share, and follows it by a watch.
+/// A ZooKeeper client with all nodes in its connect string. It owns an ephemeral znode, and it
+/// writes, reads and watches a register znode that all clients share.
 final class ZnodeRegisterClient implements AutoCloseable {
 
     static final String REGISTER = "/register";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int SESSION_MS = 40_000;
 
-    /// What the clients know together: the highest version that one of them was told.
+    /// The state that all clients share, including the highest version that any of them has seen.
     static final class SharedState {
         final AtomicInteger version = new AtomicInteger();
         final AtomicInteger operations = new AtomicInteger();
@@ -44,7 +45,7 @@ final class ZnodeRegisterClient implements AutoCloseable {
     private final String addresses;
     private volatile ZooKeeper client;
 
-    /// The version that its watch has led it to.
+    /// The latest version seen through the watch.
     volatile int watched = -1;
 
     private final String ephemeralPath;
@@ -105,7 +106,8 @@ final class ZnodeRegisterClient implements AutoCloseable {
         }
     }
 
-    /// Another session. ZooKeeper's client gives one up by itself when it has reached no server for a third longer than the session lasts.
+    /// Opens a new session. ZooKeeper's client expires a session by itself after reaching no server
+    /// for 4/3 of the session timeout.
     private synchronized void renewSession(ZooKeeper over) {
         if (client != over || stopped) {
             return;
@@ -158,7 +160,7 @@ final class ZnodeRegisterClient implements AutoCloseable {
         }
     }
 
-    /// Sleeps until the watch wakes it: one that is lost lets it sleep for ever.
+    /// Blocks until the watch fires, so a lost watch blocks forever.
     private void watch() throws KeeperException, InterruptedException {
         Semaphore changed = new Semaphore(0);
         Stat stat = new Stat();
@@ -188,7 +190,7 @@ final class ZnodeRegisterClient implements AutoCloseable {
                 });
     }
 
-    /// Ports of the servers, as ZooKeeper's own class reads them out of the znode that names them.
+    /// Returns the servers' ports, parsed from `/zookeeper/config` by ZooKeeper's own class.
     Set<Integer> serverPorts() throws Exception {
         Properties servers = new Properties();
         servers.load(new ByteArrayInputStream(client.getData("/zookeeper/config", false, null)));
@@ -200,7 +202,7 @@ final class ZnodeRegisterClient implements AutoCloseable {
                                 .collect(Collectors.toSet());
     }
 
-    /// What stands below the root, as everybody would be told now.
+    /// Returns the children of the root, read after a `sync`.
     List<String> rootChildren() {
         return Conditions.awaitValue(
                 "the children of the root",

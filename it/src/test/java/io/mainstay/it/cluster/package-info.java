@@ -1,4 +1,5 @@
-/// Three nodes in processes of their own, with stock clients, while everything fails that can.
+/// Fault-injection tests of clusters, with each node in its own process and with stock clients.
+/// Start with [ThreeNodeCluster].
 @NullMarked
 package io.mainstay.it.cluster;
 

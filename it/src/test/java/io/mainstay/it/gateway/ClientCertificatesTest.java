@@ -34,7 +34,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 
-/// Clients prove by a certificate who they are, the service hears of it, and the gateway shows the service a certificate of its own.
+/// Tests mutual TLS: clients authenticate with a certificate, the gateway forwards their identity,
+/// and the gateway presents its own certificate to the service.
 class ClientCertificatesTest {
 
     private static final String ROUTES =
@@ -54,7 +55,7 @@ class ClientCertificatesTest {
 
     @TempDir Path directory;
 
-    /// @param own `null`: it has no certificate
+    /// @param own the certificate to present, or `null` for none
     private static SSLContext tls(@Nullable TestCertificate own, TestCertificate trusted)
             throws Exception {
         KeyManagerFactory keys =
@@ -77,7 +78,7 @@ class ClientCertificatesTest {
         return store;
     }
 
-    /// Takes only who shows a certificate, and tells what it has heard.
+    /// Starts a service that requires a client certificate and echoes what it received.
     private static HttpsServer service(SSLContext tls) throws IOException {
         HttpsServer server =
                 HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -142,7 +142,7 @@ class GatewayTest {
         }
     }
 
-    /// An added setting replaces its other spelling.
+    /// An added setting replaces the same setting in another spelling.
     private static void addsSettingsAndExplainsLocatedRoutes(NodeProcess node) throws Exception {
         String add = node.httpUrl() + "/api/v1/gateway/import?add=true";
         String locator = "spring.cloud.gateway.discovery.locator: {enabled: true, %s}";
@@ -155,7 +155,7 @@ class GatewayTest {
                 .contains("lb://orders/7");
     }
 
-    /// A change is in the history, and what was before it can be had again.
+    /// Checks that a change appears in the history and that the previous version can be restored.
     private static void assertRollsBack(NodeProcess node, String url) throws Exception {
         String versions = node.httpUrl() + "/api/v1/gateway/versions";
         Matcher before =
@@ -169,7 +169,7 @@ class GatewayTest {
         assertThat(TestHttp.get(url).status()).isEqualTo(200);
     }
 
-    /// A service sees a connection before anybody asks for it.
+    /// Checks that the gateway connects to a service before any request needs it.
     private static void assertPreconnects(NodeProcess node) throws Exception {
         try (ServerSocket quiet = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             quiet.setSoTimeout((int) TIMEOUT.toMillis());

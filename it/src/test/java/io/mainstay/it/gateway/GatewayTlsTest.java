@@ -28,14 +28,15 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/// Many names on one port, each with its certificate, and one that is replaced while clients are there.
+/// Tests several host names on one port, each with its own certificate, and replacing a certificate
+/// while clients are connected.
 class GatewayTlsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir Path directory;
 
-    /// The test looks at certificates itself.
+    /// Trusts any server, because the test inspects the certificates itself.
     private static final class TrustAllManager implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {
@@ -44,7 +45,7 @@ class GatewayTlsTest {
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type) {
-            // Looked at by the test.
+            // The test inspects the certificate.
         }
 
         @Override
@@ -118,7 +119,8 @@ class GatewayTlsTest {
             assertThat(subject(port, "else.example")).isEqualTo("CN=all");
             try (SSLSocket open = connect(port, "shop.example")) {
                 assertThat(get(open)).isEqualTo("HTTP/1.1 200");
-                // A key without its certificate is not used, whichever comes first.
+                // A key is not used without its matching certificate, whichever file is replaced
+                // first.
                 replace(next.key(), own.resolve("privkey.pem"));
                 replace(next.certificate(), own.resolve("fullchain.pem"));
                 Conditions.await(

@@ -1,4 +1,4 @@
-/// The gateway of a real node, with route files as people have them.
+/// Tests the gateway of a real node with realistic route files. Start with [GatewayTest].
 @NullMarked
 package io.mainstay.it.gateway;
 

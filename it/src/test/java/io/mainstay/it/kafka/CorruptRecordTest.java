@@ -23,8 +23,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A byte of the journal changes in the middle of what one answer would have: the consumer gets all records before it, no wrong one and no exception, and goes on when the byte
-/// is right again.
+/// Corrupts one journal byte in the middle of a fetch response's range. The consumer must get all
+/// earlier records, no corrupt record and no exception, and must continue once the byte is
+/// repaired.
 class CorruptRecordTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("worn", 0);
@@ -79,7 +80,7 @@ class CorruptRecordTest {
         }
     }
 
-    /// What was applied lately is in the heap.
+    /// Evicts the records from the heap, where the node caches recently applied entries.
     private static void evictFromHeap(NodeProcess node) {
         try (KafkaProducer<String, String> producer = KafkaClientsTest.producer(node)) {
             for (int i = 0; i < 16; i++) {
@@ -96,7 +97,7 @@ class CorruptRecordTest {
         return "record <" + number + "> " + "x".repeat(8_000);
     }
 
-    /// Writes the last byte of the record in the only file that has it.
+    /// Overwrites the last byte of the record in the only file that has it.
     private Path overwriteLastByte(char last) throws IOException {
         String wanted = text(CORRUPTED).substring(0, text(CORRUPTED).length() - 1);
         try (Stream<Path> paths = Files.walk(directory)) {

@@ -35,13 +35,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/// A client names its partitions once, and then what changes; the node tells it what changed.
+/// Tests incremental fetch sessions: a client lists its partitions once, and then both sides send
+/// only changes.
 class FetchSessionsTest {
 
     private static final int PARTITIONS = 50;
     private static final short VERSION = 12;
 
-    /// Longer than anything takes: whoever waits for it fails.
+    /// Longer than any operation takes. A test that waits this long fails.
     private static final int LONG_MS = 100_000;
 
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
@@ -131,12 +132,12 @@ class FetchSessionsTest {
         assertThat(returned.partitionIndex()).isEqualTo(7);
         assertThat(returned.highWatermark()).isEqualTo(offset + 1);
         assertThat(FetchResponse.recordsSize(returned)).isPositive();
-        // Whoever does not go on gets it again.
+        // A client that does not advance its offset gets the records again.
         assertThat(partitionsOf(fetch(next(3), LONG_MS, List.of())))
                 .extracting(PartitionData::partitionIndex)
                 .containsExactly(7);
         assertThat(fetch(next(4), 0, List.of(partition(7, offset + 1))).responses()).isEmpty();
-        // The second time a watch is there already.
+        // The second time, the partition already has a watch.
         send(next(5).setTopics(List.of()), LONG_MS, client);
         publish(7);
         assertThat(partitionsOf(client.receive(FetchResponse.class).data()))
@@ -171,7 +172,8 @@ class FetchSessionsTest {
         assertThat(partitionsOf(whole)).hasSize(1);
     }
 
-    /// Its client takes partitions out and in again all the time, as it has records of them or not.
+    /// The Java client keeps removing and re-adding partitions, depending on whether it has
+    /// buffered records for them.
     @Test
     void aConsumerOfManyPartitionsGetsAllInOrder() throws Exception {
         Random random = new Random(1);

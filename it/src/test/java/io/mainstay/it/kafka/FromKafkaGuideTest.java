@@ -62,7 +62,7 @@ class FromKafkaGuideTest {
 
     @TempDir Path directory;
 
-    /// What a copy keeps of a record.
+    /// The parts of a record that mirroring preserves.
     private record Copy(
             String topic, int partition, String key, int valueHash, long timeMs, String headers) {
         static Copy of(ConsumerRecord<String, String> record) {
@@ -92,7 +92,7 @@ class FromKafkaGuideTest {
 
             try (JavaProcess mirror = mirrorMaker(before, after)) {
                 await(mirror, "the topics", () -> hasAllTopics(newAdmin));
-                // The application goes on meanwhile, and an operator changes a setting.
+                // The application keeps running meanwhile, and an operator changes a setting.
                 sendOrders(before, "during", 20, true);
                 set(oldAdmin, "orders", "retention.bytes", "1000000000");
                 assertThat(consumeOrders(before, "billing")).hasSize(2 * (50 + 20) - DELETED);
@@ -126,7 +126,7 @@ class FromKafkaGuideTest {
             sendOrders(after, "after", 2, true);
             assertThat(consumeOrders(after, "billing"))
                     .containsExactlyInAnyOrder("after-0-0", "after-0-1", "after-1-0", "after-1-1");
-            // A group that had a lag may read some records again, and misses none.
+            // A group that was lagging may reread some records, but misses none.
             assertThat(committed(newAdmin, "audit").get(ORDERS_0))
                     .isLessThanOrEqualTo(AUDITED - DELETED);
             assertThat(consumeOrders(after, "audit")).contains("before-0-" + AUDITED, "after-0-1");

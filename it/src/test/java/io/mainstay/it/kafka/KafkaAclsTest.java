@@ -44,7 +44,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// ACLs that Kafka's admin client makes, and what its producers and consumers may do then.
+/// Tests ACLs created by Kafka's admin client, and their effect on producers and consumers.
 class KafkaAclsTest {
 
     private static final String PASSWORD = "a long secret";

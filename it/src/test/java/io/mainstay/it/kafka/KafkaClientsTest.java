@@ -50,7 +50,8 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// Kafka's Java client of today: producers, consumers of both protocols, and its admin client.
+/// Tests Kafka's current Java client: producers, consumers of both group protocols, and the admin
+/// client.
 class KafkaClientsTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -148,7 +149,7 @@ class KafkaClientsTest {
             for (int i = 0; i < keys * rounds; i++) {
                 producer.send(new ProducerRecord<>("newest", "key " + i % keys, "value " + i));
             }
-            // A batch is refused as a whole.
+            // Flush first, because a batch is rejected as a whole.
             producer.flush();
             assertThatThrownBy(() -> producer.send(new ProducerRecord<>("newest", "no key")).get())
                     .hasCauseInstanceOf(InvalidRecordException.class);
@@ -320,7 +321,7 @@ class KafkaClientsTest {
                     .hasCauseInstanceOf(InvalidReplicaAssignmentException.class)
                     .hasMessageContaining("mainstay cluster replace");
             move(admin, partition, 1);
-            // What 'kafka-reassign-partitions.sh --verify' does at its end.
+            // 'kafka-reassign-partitions.sh --verify' does this as its last step.
             deleteSetting(admin, ConfigResource.Type.BROKER, "1", "leader.replication.throttled.rate");
             deleteSetting(
                     admin,

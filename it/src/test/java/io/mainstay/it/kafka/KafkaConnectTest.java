@@ -24,8 +24,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// The example `kafka-connect`: a worker of Kafka Connect carries the lines of a file through a topic into another file. What it knows is in compacted topics of
-/// the node.
+/// Runs the example `kafka-connect`: a Kafka Connect worker copies the lines of a file through a
+/// topic into another file. The worker stores its state in compacted topics on the node.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class KafkaConnectTest {
 
@@ -64,7 +64,7 @@ class KafkaConnectTest {
                 Files.readString(program.resolveSibling("src/main/connect/worker.properties"));
         String settings =
                 usual.replace(":9092", ":" + node.kafkaPort()).replace(":8083", ":" + port);
-        // The node may be away for longer than the usual ten seconds where much else runs.
+        // On a busy machine, the node may be down for longer than the default of ten seconds.
         Path file = directory.resolve("worker.properties");
         Files.writeString(file, settings + "session.timeout.ms=60000\n");
         return JavaProcess.start(

@@ -24,8 +24,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
-/// SIGKILL of the node while an idempotent producer sends: what was acknowledged is at its offset afterwards, everything once and in order, and a group goes on
-/// where it had committed.
+/// Kills the node with SIGKILL while an idempotent producer sends. Every acknowledged record must
+/// keep its offset, all records must appear once and in order, and a group must resume from its
+/// committed offsets.
 class KafkaKillTest {
 
     private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 30 : 2;
@@ -63,7 +64,7 @@ class KafkaKillTest {
 
     private static void send(
             NodeProcess node, AtomicBoolean ending, Map<String, Long> acknowledged) {
-        // A record whose time is over would leave a gap in the numbers.
+        // A record that timed out would leave a gap in the numbers.
         try (KafkaProducer<String, String> producer =
                 KafkaClientsTest.producer(node, "delivery.timeout.ms", 300_000, "linger.ms", 1)) {
             for (int i = 0; !ending.get(); i++) {
@@ -82,7 +83,8 @@ class KafkaKillTest {
         }
     }
 
-    /// Each value with its offset; no value is there twice, and those of a partition are in the order in which they were sent.
+    /// Returns the offset of each value. Checks that there are no duplicates and that each
+    /// partition is in send order.
     private static Map<String, Long> readAll(NodeProcess node) {
         Map<String, Long> found = new HashMap<>();
         List<TopicPartition> all =

@@ -57,7 +57,7 @@ class KafkaListenersTest {
 
     @TempDir Path directory;
 
-    /// The proxies stand for Docker's port mapping: clients must never be sent past them.
+    /// The proxies simulate Docker's port mapping, which clients must never be directed to bypass.
     @Test
     void eachListenerHasItsOwnAddressAndSecurity() throws Exception {
         TestCertificate certificate =
@@ -81,7 +81,7 @@ class KafkaListenersTest {
             Map<String, Object> anonymous = Map.of("bootstrap.servers", insideAddress);
             Map<String, Object> root = secure(node, outsideAddress, certificate, PASSWORD);
 
-            // Without users the default port is open, and a SASL listener admits nobody.
+            // Without users the default port is open, and a SASL listener rejects every client.
             assertThat(brokers(KafkaClientsTest.client(node)))
                     .containsExactly("127.0.0.1:" + node.kafkaPort());
             assertThatThrownBy(() -> brokers(root))

@@ -31,7 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Quotas that Kafka's admin client sets, and clients that are told to wait.
+/// Tests quotas set by Kafka's admin client, and the throttling of clients.
 class KafkaQuotasTest {
 
     private static final int RATE = 100_000;
@@ -68,7 +68,7 @@ class KafkaQuotasTest {
                 .get();
     }
 
-    /// The longest time that a client was told to wait, in milliseconds.
+    /// Returns the longest throttle time that a client received, in milliseconds.
     static double maxThrottleMs(Map<MetricName, ? extends Metric> metrics, String name) {
         return metrics.entrySet().stream()
                 .filter(each -> each.getKey().name().equals(name))
@@ -87,7 +87,7 @@ class KafkaQuotasTest {
         }
     }
 
-    /// Ten seconds' worth may come at once; what is sent slower than the quota is no reason to wait.
+    /// A burst of ten seconds' quota is allowed, and sending below the quota causes no throttling.
     private static void sendUntilThrottled(String client) {
         try (KafkaProducer<String, String> producer =
                 KafkaClientsTest.producer(node, "client.id", client)) {
@@ -127,7 +127,7 @@ class KafkaQuotasTest {
                 found += consumer.poll(Duration.ofMillis(200)).count();
             }
             assertThat(found).isEqualTo(12);
-            // What is read slower than the quota is no reason to wait: it reads all of it again.
+            // Reading below the quota causes no throttling, so keep rereading the topic.
             Conditions.await(
                     "a pause for the reader",
                     TIMEOUT,

@@ -39,7 +39,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Transactions of Kafka's Java client: what is committed is seen whole, what is not is never seen by who reads committed records.
+/// Tests transactions with Kafka's Java client. A `read_committed` consumer sees a committed
+/// transaction in full, and never sees an uncommitted one.
 class KafkaTransactionsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -177,7 +178,7 @@ class KafkaTransactionsTest {
             assertThat(writer.currentTransactionStartOffset()).hasValue(0);
             assertThat(writer.lastSequence()).isZero();
 
-            // It is in both partitions or in none.
+            // The transaction must commit in both partitions or in neither.
             assertThatThrownBy(() -> abort(admin, partition, writer))
                     .hasCauseInstanceOf(ConcurrentTransactionsException.class);
             producer.commitTransaction();
@@ -205,7 +206,8 @@ class KafkaTransactionsTest {
         assertThat(committed("fenced")).containsExactly("of the heir", "of the heir");
     }
 
-    /// The way of Kafka Streams: read, compute, write, and note how far was read, in one transaction. Over SIGKILL each record counts once.
+    /// Follows the Kafka Streams pattern: read, process, write and commit offsets in one
+    /// transaction. Each record counts once across a SIGKILL.
     @Test
     void readProcessWriteIsExactlyOnceAcrossSigkill() throws Exception {
         topics("in", "out");
@@ -246,7 +248,7 @@ class KafkaTransactionsTest {
                     copy(producer, consumer, consumer.poll(Duration.ofMillis(200)));
                 }
             } catch (KafkaException e) {
-                // The node was killed: begin again where the last transaction ended.
+                // The node was killed. Restart from the last committed transaction.
                 continue;
             }
         }

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Who a Kafka client is, and what it may do then; and the same port over TLS.
+/// Tests the authentication and authorization of Kafka clients, and TLS on the same port.
 class KafkaUsersTest {
 
     @TempDir Path directory;

@@ -71,7 +71,7 @@ class LargeRecordsTest {
         node.close();
     }
 
-    /// A record without its bytes.
+    /// A record with its value replaced by length and checksum.
     private record RecordDigest(long offset, String key, int bytes, long crc) {
         static RecordDigest of(long offset, String key, byte[] value) {
             CRC32C crc = new CRC32C();

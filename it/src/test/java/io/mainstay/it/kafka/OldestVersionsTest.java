@@ -36,7 +36,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Clients ask in the version that they know: the oldest one of each request is answered in a form that has no place for what came later.
+/// Sends each request in its oldest version, whose response format lacks the fields that were added
+/// later.
 class OldestVersionsTest {
 
     private static final String TOPIC = "old";
@@ -93,7 +94,7 @@ class OldestVersionsTest {
                     AbstractResponse response = client.receive(AbstractResponse.class);
                     assertThat(response.errorCounts().keySet())
                             .as(key.name)
-                            // A coordinator that was just made may still be reading its table.
+                            // A newly created coordinator may still be loading its state.
                             .isSubsetOf(Errors.NONE, Errors.COORDINATOR_LOAD_IN_PROGRESS);
                 }
             }

@@ -16,7 +16,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
-/// A connection on which a test says what is sent, and when answers are read.
+/// A Kafka connection on which the test controls what is sent and when responses are read.
 final class RawKafkaClient implements Closeable {
 
     private static final int READ_TIMEOUT_MS = 120_000;
@@ -29,7 +29,7 @@ final class RawKafkaClient implements Closeable {
         this(node, 0);
     }
 
-    /// @param receiveBuffer bytes that the system takes for it; 0: as many as usual
+    /// @param receiveBuffer the socket's receive buffer size in bytes, or 0 for the default
     RawKafkaClient(NodeProcess node, int receiveBuffer) throws IOException {
         if (receiveBuffer > 0) {
             socket.setReceiveBufferSize(receiveBuffer);
@@ -49,9 +49,9 @@ final class RawKafkaClient implements Closeable {
         inFlight.add(header);
     }
 
-    /// The next answer.
+    /// Reads the next response.
     ///
-    /// @param type which the request has
+    /// @param type the response class of the oldest request in flight
     <T extends AbstractResponse> T receive(Class<T> type) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         ByteBuffer response = ByteBuffer.wrap(in.readNBytes(in.readInt()));

@@ -36,7 +36,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Kafka's share consumers take records of a topic as from a queue.
+/// Tests Kafka's share consumers, which consume a topic like a queue.
 class ShareGroupsTest {
 
     private static final Duration POLL = Duration.ofMillis(200);

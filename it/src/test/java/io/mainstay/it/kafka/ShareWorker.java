@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// A member of a share group that remembers what it settled: none of that may come again.
+/// A share group member that records what it has settled, and checks that none of it is
+/// redelivered.
 public final class ShareWorker implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -31,13 +32,13 @@ public final class ShareWorker implements AutoCloseable {
 
     public ShareWorker(Map<String, Object> client, String topic) {
         client.put("share.acknowledgement.mode", "explicit");
-        // Some are left for later.
+        // Leave some records for later polls.
         client.put("max.poll.records", 20);
         member = new KafkaShareConsumer<>(client);
         member.subscribe(List.of(topic));
     }
 
-    /// Takes some records into hand.
+    /// Acquires some records without acknowledging them.
     public void acquire() {
         Conditions.await(
                 "shared records",
@@ -49,9 +50,9 @@ public final class ShareWorker implements AutoCloseable {
         assertThat(unacked).noneMatch(each -> settled.contains(each.value()));
     }
 
-    /// Accepts what is in hand.
+    /// Accepts the unacked records.
     ///
-    /// @return what the node did not confirm
+    /// @return the values whose acknowledgement the node did not confirm
     public Set<String> settle() {
         unacked.forEach(each -> member.acknowledge(each, AcknowledgeType.ACCEPT));
         Map<TopicIdPartition, Optional<KafkaException>> results = member.commitSync();
@@ -69,9 +70,9 @@ public final class ShareWorker implements AutoCloseable {
         return others;
     }
 
-    /// Takes and accepts records until it has had all of them.
+    /// Acquires and accepts records until it has seen all of them.
     public void finish(Set<String> all) {
-        // Stored, perhaps, and the answer was lost.
+        // These acknowledgements may be stored, with only the response lost.
         Set<String> inDoubt = new HashSet<>();
         while (!all.stream().allMatch(each -> settled.contains(each) || inDoubt.contains(each))) {
             acquire();

@@ -23,14 +23,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Clients that ask for more than the node has memory, and read nothing for a while.
+/// Tests clients that fetch more than fits in the node's memory and then stop reading for a while.
 class SlowReaderTest {
 
     private static final String TOPIC = "large";
     private static final short VERSION = 11;
     private static final int RECORDS = 8;
 
-    /// Together twice the memory of the node.
+    /// Together the responses are twice the node's memory.
     private static final int REQUESTS = 64;
 
     @TempDir Path directory;
@@ -48,7 +48,7 @@ class SlowReaderTest {
                 for (int i = 0; i < REQUESTS; i++) {
                     slow.send(fetch(0), VERSION);
                 }
-                // Others are served meanwhile.
+                // Other clients are served meanwhile.
                 assertThat(producer.send(new ProducerRecord<>(TOPIC, 0, "", "last")).get().offset())
                         .isEqualTo(RECORDS);
                 for (int i = 0; i < REQUESTS; i++) {
@@ -58,7 +58,8 @@ class SlowReaderTest {
         }
     }
 
-    /// Each asks for megabytes at another place of the topic; only a part of it is in the node's memory.
+    /// Each client fetches megabytes from a different offset. Only part of the topic is in the
+    /// node's memory.
     @Test
     void manySlowReadersDoNotFillTheNode() throws Exception {
         String value = "x".repeat(100_000);
@@ -84,7 +85,8 @@ class SlowReaderTest {
         }
     }
 
-    /// Records from the disk wait in memory that is used again, while other clients take theirs or go without.
+    /// Records read from disk wait in pooled buffers, while other clients read their own responses
+    /// or disconnect without them.
     @Test
     void aSlowReaderGetsItsOwnRecordsWhateverOthersReadMeanwhile() throws Exception {
         try (NodeProcess node = NodeProcess.start(directory);

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// Topics and consumer groups by the admin API, which is what the commands speak.
+/// Tests topics and consumer groups through the admin API, which the CLI commands use.
 class TopicCommandsTest {
 
     @TempDir Path directory;

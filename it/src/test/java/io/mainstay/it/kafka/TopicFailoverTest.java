@@ -53,7 +53,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
-/// Kafka's clients use three nodes as they use three brokers, and the one that leads ends.
+/// Tests Kafka's clients on three nodes, used like three brokers, while a leader stops.
 @Timeout(1_200)
 class TopicFailoverTest {
 
@@ -130,7 +130,7 @@ class TopicFailoverTest {
                 .partitions();
     }
 
-    /// Between two leaders a partition has none.
+    /// Waits until every partition has a leader. A partition has none during a failover.
     private static List<TopicPartitionInfo> awaitLeaders(Admin admin) throws Exception {
         AtomicReference<List<TopicPartitionInfo>> all = new AtomicReference<>(List.of());
         Conditions.await(
@@ -147,7 +147,7 @@ class TopicFailoverTest {
         admin.createTopics(List.of(new NewTopic(topic, partitions, (short) 3))).all().get();
     }
 
-    /// A quota that one node is told holds at each of them.
+    /// Checks that a quota set through one node applies on every node.
     private void assertQuotaIsClusterWide(Admin admin) throws Exception {
         ClientQuotaEntity greedy =
                 new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "greedy"));
@@ -177,7 +177,7 @@ class TopicFailoverTest {
                         "a pause for who writes to partition " + partition,
                         TIMEOUT,
                         () -> {
-                            // Forty seconds' worth.
+                            // Forty seconds' worth of quota.
                             String much = "x".repeat(400_000);
                             producer.send(new ProducerRecord<>("bounded", partition, "", much))
                                     .get();
@@ -220,7 +220,7 @@ class TopicFailoverTest {
         producer.commitTransaction();
     }
 
-    /// How far it has read is part of a transaction, as Kafka Streams does it.
+    /// Commits the consumed offsets in a transaction, as Kafka Streams does.
     private static void read(
             KafkaProducer<String, String> producer,
             KafkaConsumer<String, String> consumer,
@@ -255,7 +255,7 @@ class TopicFailoverTest {
         return factory.newConnection();
     }
 
-    /// Each node leads some of the partitions and shows all of them as streams.
+    /// Each node leads some of the partitions and serves all of them as streams.
     private void writeAndReadAsStreams() throws Exception {
         for (int i = 0; i < nodes.size(); i++) {
             ServerNode here = nodes.get(i);
@@ -356,7 +356,8 @@ class TopicFailoverTest {
                 assertThat(worker.settle()).isEmpty();
                 worker.acquire();
                 ended.close();
-                // What was in hand of its partitions comes again, and nothing that was settled.
+                // Unacked records of the stopped node's partitions are redelivered, and settled
+                // ones are not.
                 worker.settle();
                 worker.finish(work);
             }

@@ -36,7 +36,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// One topic, written and read by the stock clients of RabbitMQ and of Kafka.
+/// Tests one topic that the stock RabbitMQ and Kafka clients both write and read.
 class TopicsAsStreamsTest {
 
     private static final int TIMEOUT_SECONDS = 60;
@@ -78,7 +78,7 @@ class TopicsAsStreamsTest {
                 false,
                 Map.of("x-stream-offset", offset),
                 (tag, delivery) -> {
-                    // First: who has all of them closes the channel.
+                    // Ack first, because the test closes the channel once it has all deliveries.
                     try {
                         channel.basicAck(delivery.getEnvelope().getDeliveryTag(), false);
                     } catch (AlreadyClosedException enough) {
@@ -136,7 +136,7 @@ class TopicsAsStreamsTest {
                     assertThat(header(delivery, "currency")).isEqualTo("EUR");
                     assertThat(delivery.getEnvelope().getRoutingKey()).isEqualTo("customer-" + i);
                 }
-                // Who has read everything hears of what comes.
+                // A consumer that has caught up receives new records.
                 producer.send(new ProducerRecord<>("payments", "late")).get();
                 assertThat(body(next(inbox))).isEqualTo("late");
                 assertThat(channel.messageCount("payments")).isEqualTo(51);
@@ -213,7 +213,7 @@ class TopicsAsStreamsTest {
                         .matches(key -> partitions.get(key) == 1);
             }
         }
-        // The refusal closes the channel.
+        // The rejection closes the channel.
         Channel refused = stream("spread", "spread");
         assertThatThrownBy(() -> read(refused, "spread", "first"))
                 .hasStackTraceContaining("read the streams 'spread-0' to 'spread-2'");

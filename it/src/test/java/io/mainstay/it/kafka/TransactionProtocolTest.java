@@ -51,7 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Requests of producers that come late, twice or out of order.
+/// Tests producer requests that arrive late, twice or out of order.
 class TransactionProtocolTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -196,7 +196,8 @@ class TransactionProtocolTest {
                 Compression.NONE, producer, (short) 0, sequence, new SimpleRecord(new byte[1]));
     }
 
-    /// What a `read_committed` consumer gets from partition 0, once no transaction is open there.
+    /// Returns what a `read_committed` consumer gets from partition 0, once no transaction is open
+    /// there.
     private static List<String> committed(String topic) {
         List<TopicPartition> first = List.of(new TopicPartition(topic, 0));
         List<String> values = new ArrayList<>();

@@ -1,4 +1,4 @@
-/// Kafka's clients against a real node.
+/// Tests Kafka's clients against a real node. Start with [KafkaClientsTest].
 @NullMarked
 package io.mainstay.it.kafka;
 

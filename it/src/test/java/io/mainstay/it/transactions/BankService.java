@@ -20,9 +20,11 @@ import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A service with accounts in a database of its own that takes part in transfers. It runs in a JVM of its own and may be killed at any moment.
+/// A service that takes part in transfers, with accounts in its own database. It runs in its own
+/// JVM and may be killed at any time.
 ///
-/// Each change of an account leaves a row that names the transfer, so that a test can see from the database alone what happened.
+/// Each account change leaves a row that names the transfer, so that a test can verify the outcome
+/// from the database alone.
 final class BankService {
 
     private static final int ACCOUNTS = 10;
@@ -47,7 +49,8 @@ final class BankService {
         }
     }
 
-    /// Each commit is in the file before it returns: H2 would wait half a second otherwise.
+    /// Opens the database so that each commit is written before it returns. By default H2 delays
+    /// writes by half a second.
     static JdbcConnectionPool open(String file) {
         return JdbcConnectionPool.create(
                 "jdbc:h2:file:" + file + ";WRITE_DELAY=0;LOCK_TIMEOUT=5000", "sa", "");
@@ -116,7 +119,7 @@ final class BankService {
                 switch (path) {
                     case "/move" -> amount;
                     case "/move-back" -> -amount;
-                    // What leaves is reserved, what comes is there when all is confirmed.
+                    // A debit is reserved in the try phase. A credit is applied only on confirm.
                     case "/reserve" -> Math.min(amount, 0);
                     case "/confirm" -> Math.max(amount, 0);
                     case "/cancel" -> -Math.min(amount, 0);

@@ -27,7 +27,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/// Workflows, and dtm's two protocols beside HTTP: the questions are those of dtm's Go client.
+/// Tests workflows, and dtm's JSON-RPC and gRPC protocols, with the requests that dtm's Go client
+/// sends.
 @Timeout(900)
 class DtmProtocolsTest {
 
@@ -278,7 +279,7 @@ class DtmProtocolsTest {
                 .hasMessageContaining("has no subscribers");
     }
 
-    /// dtm's Go client looks at the body only, and goes by the fields that it can read.
+    /// dtm's Go client checks only the body, and decides by the fields that it can parse.
     @Test
     void rejectionIsNotMistakenForAStartedWorkflow() throws Exception {
         assertThat(

@@ -13,10 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 
-/// A service whose answers a test chooses, and that remembers who called. Each path is a branch: `/take`.
+/// An HTTP service that records its calls and returns the responses that a test sets. Each path,
+/// such as `/take`, is a branch.
 public final class FakeBranchService implements AutoCloseable {
 
-    /// @param query as it was sent
+    /// @param query the raw query string
     public record Call(String method, String path, String query, String header, String body) {}
 
     private final List<Call> calls = new CopyOnWriteArrayList<>();
@@ -48,12 +49,12 @@ public final class FakeBranchService implements AutoCloseable {
         exchange.close();
     }
 
-    /// Answers calls of `path` with that status from now on; 200 is usual.
+    /// Sets the status for later calls of `path`. The default is 200.
     public void respond(String path, int status) {
         statuses.put(path, status);
     }
 
-    /// Answers calls of `path` with that body from now on.
+    /// Sets the body for later calls of `path`.
     public void respond(String path, String body) {
         bodies.put(path, body);
     }
@@ -66,17 +67,17 @@ public final class FakeBranchService implements AutoCloseable {
         return "http://127.0.0.1:" + port() + path;
     }
 
-    /// Those of one path, in their order.
+    /// Returns the calls of one path, in order.
     public List<Call> calls(String path) {
         return calls.stream().filter(call -> call.path().equals(path)).toList();
     }
 
-    /// Those of one transaction, in their order.
+    /// Returns the calls of one transaction, in order.
     public List<Call> callsOf(String gid) {
         return calls.stream().filter(call -> call.query().contains("gid=" + gid + "&")).toList();
     }
 
-    /// Paths that were called for a transaction, in their order.
+    /// Returns the paths called for a transaction, in order.
     public List<String> paths(String gid) {
         return callsOf(gid).stream().map(Call::path).toList();
     }

@@ -32,11 +32,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// A service that speaks gRPC with the stock library: takes any method, and remembers who called.
+/// A gRPC service, built on the stock library, that accepts any method and records its calls.
 final class FakeGrpcBranchService implements AutoCloseable {
 
-    /// @param method as `shop.Stock/Take`
-    /// @param op of the transaction, as the headers say
+    /// @param method the full name, such as `shop.Stock/Take`
+    /// @param op the transaction operation from the headers
     record Call(String gid, String branch, String method, String op, String message) {}
 
     private static final MethodDescriptor.Marshaller<byte[]> BYTES =
@@ -110,24 +110,24 @@ final class FakeGrpcBranchService implements AutoCloseable {
         return String.valueOf(headers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER)));
     }
 
-    /// Answers calls of the method like that from now on.
+    /// Sets the status for later calls of the method.
     void respond(String method, Status status) {
         statuses.put(method, status);
     }
 
-    /// As clients of dtm send it.
+    /// Returns the method's address in the form that dtm clients send.
     String address(String method) {
         return "127.0.0.1:" + server.getPort() + "/" + method;
     }
 
-    /// Those of one transaction, in their order.
+    /// Returns the calls of one transaction, in order.
     List<Call> callsOf(String gid) {
         return calls.stream().filter(call -> call.gid().equals(gid)).toList();
     }
 
-    /// Calls a method of dtm's service and returns the fields of its answer.
+    /// Calls a method of dtm's service and returns the fields of its response.
     ///
-    /// @throws io.grpc.StatusRuntimeException if it refuses
+    /// @throws io.grpc.StatusRuntimeException if the call is rejected
     static UnknownFieldSet call(ManagedChannel dtm, String name, byte[] message)
             throws IOException {
         return UnknownFieldSet.parseFrom(
@@ -135,7 +135,7 @@ final class FakeGrpcBranchService implements AutoCloseable {
                         dtm, method("dtmgimp.Dtm/" + name), CallOptions.DEFAULT, message));
     }
 
-    /// A message with texts or messages in some of its fields.
+    /// Encodes a protobuf message whose fields are strings or nested messages.
     static byte[] message(Map<Integer, List<byte[]>> fields) {
         UnknownFieldSet.Builder message = UnknownFieldSet.newBuilder();
         fields.forEach(

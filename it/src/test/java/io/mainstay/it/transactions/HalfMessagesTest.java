@@ -22,7 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Messages that are sent when their sender's transaction is committed; a sender that says nothing is asked over its own queue.
+/// Tests half messages, which are delivered when their sender's transaction commits. A sender that
+/// reports no decision gets a check-back request on its own queue.
 class HalfMessagesTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -68,7 +69,7 @@ class HalfMessagesTest {
         return new BasicProperties.Builder().headers(Map.of(name, value));
     }
 
-    /// Whoever speaks AMQP alone holds a message back, too.
+    /// A client that uses only AMQP can send half messages too.
     @Test
     void halfMessageIsDeliveredOnlyAfterItsPublisherCommits() throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
@@ -95,14 +96,14 @@ class HalfMessagesTest {
                 assertThat(first.getProps().getMessageId()).isEqualTo("committed");
                 assertThat(first.getProps().getType()).isEqualTo("binary");
                 assertThat(first.getBody()).containsExactly(0, 0xff, 9);
-                // After a pause it may ask for the others, too.
+                // After a pause, the node may send check-backs for the other messages too.
                 GetResponse checkBack = next(channel, "orders.check");
                 while (!"asked".equals(checkBack.getProps().getHeaders().get("gid").toString())) {
                     checkBack = next(channel, "orders.check");
                 }
                 respond(channel, checkBack, "commit");
                 assertThat(next(channel, "notify").getProps().getMessageId()).isEqualTo("asked");
-                // What nobody has held back is not committed either.
+                // A commit for an unknown half message is nacked.
                 channel.basicPublish(
                         "", "", headers("x-commit", "unheard-of").build(), new byte[0]);
                 assertThat(channel.waitForConfirms(TIMEOUT.toMillis())).isFalse();

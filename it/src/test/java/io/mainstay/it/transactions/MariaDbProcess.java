@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A MariaDB of the machine's packages with a folder and a port of its own, in which everybody may do everything.
+/// Runs the system's MariaDB with its own directory and port, and without access control.
 final class MariaDbProcess implements SeataShop.Database {
 
     private static final Path PROGRAM = Path.of("/usr/sbin/mariadbd");
@@ -27,7 +27,7 @@ final class MariaDbProcess implements SeataShop.Database {
         this.port = port;
     }
 
-    /// Skips the test where there is none, but not in CI.
+    /// Starts the server. If MariaDB is not installed, skips the test, except in CI.
     static MariaDbProcess start(Path directory) throws IOException {
         Assumptions.assumeTrue(
                 Files.exists(PROGRAM) || System.getenv("MAINSTAY_CI") != null,
@@ -39,7 +39,7 @@ final class MariaDbProcess implements SeataShop.Database {
         int port = ReservedPorts.reserve();
         List<String> command = new ArrayList<>();
         if (System.getProperty("user.name").equals("root")) {
-            // It refuses to run as root.
+            // MariaDB does not run as root.
             command.addAll(
                     List.of(
                             "setpriv",

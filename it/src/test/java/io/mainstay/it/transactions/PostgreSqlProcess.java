@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A PostgreSQL of the machine's packages with a folder and a port of its own, in which everybody may do everything.
+/// Runs the system's PostgreSQL with its own directory and port, and without access control.
 final class PostgreSqlProcess implements SeataShop.Database {
 
     private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
@@ -28,7 +28,7 @@ final class PostgreSqlProcess implements SeataShop.Database {
         this.port = port;
     }
 
-    /// Skips the test where there is none, but not in CI.
+    /// Starts the server. If PostgreSQL is not installed, skips the test, except in CI.
     static PostgreSqlProcess start(Path directory) throws IOException, InterruptedException {
         Assumptions.assumeTrue(
                 Files.exists(VERSIONS) || System.getenv("MAINSTAY_CI") != null,
@@ -85,7 +85,8 @@ final class PostgreSqlProcess implements SeataShop.Database {
         return new PostgreSqlProcess(server, port);
     }
 
-    /// It refuses to run as root.
+    /// Runs a command as an unprivileged user if necessary, because PostgreSQL does not run as
+    /// root.
     private static Process run(Path directory, String... command) throws IOException {
         List<String> line = new ArrayList<>();
         if (System.getProperty("user.name").equals("root")) {

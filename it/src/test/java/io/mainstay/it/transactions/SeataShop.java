@@ -21,7 +21,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// Stock Spring Boot applications with Seata's starter that take orders, their database, and their node.
+/// Runs stock Spring Boot ordering applications with Seata's starter, with their database and their
+/// node.
 final class SeataShop implements AutoCloseable {
 
     private static final int ITEMS = 3;
@@ -44,7 +45,7 @@ final class SeataShop implements AutoCloseable {
         this.statement = connection.createStatement();
     }
 
-    /// @param database is closed with the shop
+    /// @param database closed with the shop
     static SeataShop open(Path directory, Database database) throws SQLException {
         SeataShop shop = new SeataShop(directory, database, NodeProcess.start(directory.resolve("node")));
         shop.createTables();
@@ -66,10 +67,11 @@ final class SeataShop implements AutoCloseable {
         return node;
     }
 
-    /// Starts an application that takes orders. The others that began here are known by the same name to the node.
+    /// Starts an application that takes orders. All applications of this shop register with the
+    /// node under the same name.
     ///
-    /// @param mode of its database: `AT` or `XA`
-    /// @param first number of its first order
+    /// @param mode the data source mode, `AT` or `XA`
+    /// @param first the number of its first order
     JavaProcess startApplication(String mode, int first, int count) {
         List<String> flags = new ArrayList<>(JavaProcess.quickStartFlags("256m"));
         flags.add("--add-opens=java.base/java.lang=ALL-UNNAMED");
@@ -125,7 +127,8 @@ final class SeataShop implements AutoCloseable {
         return orders;
     }
 
-    /// Waits until the application has taken its orders and all transactions have ended; then what is sold has left the stock and has its points, and nothing else has.
+    /// Waits until the application has taken its orders and all transactions have ended. Then
+    /// checks that stock and points changed for exactly the orders that were sold.
     void awaitAndVerify(JavaProcess application, int atLeast) throws SQLException {
         awaitLastOrder(application);
         String open = node.httpUrl() + "/api/v1/transactions?state=open";
@@ -166,12 +169,12 @@ final class SeataShop implements AutoCloseable {
         database.close();
     }
 
-    /// A server of its own for the shop.
+    /// A database server dedicated to the shop.
     interface Database extends AutoCloseable {
 
         String url();
 
-        /// Makes the table in which Seata's client notes how to undo what it did.
+        /// Returns the SQL that creates the undo log table of Seata's client.
         String undoLog();
 
         @Override

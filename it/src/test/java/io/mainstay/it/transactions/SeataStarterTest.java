@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 
-/// A stock Spring Boot application with Seata's starter, in AT, XA and TCC mode, changes nothing but the address of its server.
+/// Tests a stock Spring Boot application with Seata's starter in AT, XA and TCC mode. Only its
+/// server address is changed.
 @Timeout(1_800)
 class SeataStarterTest {
 
@@ -63,7 +64,7 @@ class SeataStarterTest {
         }
     }
 
-    /// Its clients come back after some seconds, and nothing is half done.
+    /// The clients reconnect after a few seconds, and no order is left incomplete.
     @ParameterizedTest
     @ValueSource(strings = {"AT", "XA"})
     @EnabledIfSystemProperty(named = LONG, matches = "true")
@@ -79,7 +80,7 @@ class SeataStarterTest {
         }
     }
 
-    /// What it left half done is undone by the next process that has its database.
+    /// The next process that uses the same database rolls back the incomplete orders.
     @ParameterizedTest
     @ValueSource(strings = {"AT", "XA"})
     @EnabledIfSystemProperty(named = LONG, matches = "true")

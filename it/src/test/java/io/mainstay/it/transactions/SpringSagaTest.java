@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The example `spring-saga`: an application that is killed in the middle of an order, and goes on with another line of Spring Boot, has undone what was half done.
+/// Runs the example `spring-saga`. The application is killed during an order and restarted on
+/// another Spring Boot release line. The incomplete order must be compensated.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SpringSagaTest {
 
@@ -42,8 +43,7 @@ class SpringSagaTest {
                                 "--last=" + last,
                                 "--server.port=" + port,
                                 "--server.address=127.0.0.1",
-                                // H2 keeps commits in memory for a moment unless it is told
-                                // otherwise.
+                                // By default H2 keeps commits in memory for a moment.
                                 "--spring.datasource.url=jdbc:h2:file:%s;WRITE_DELAY=0"
                                         .formatted(directory.resolve("shop")),
                                 "--spring.rabbitmq.port=" + node.amqpPort(),

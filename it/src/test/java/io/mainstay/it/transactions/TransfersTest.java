@@ -28,7 +28,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// dtm's own Java client moves money with sagas and TCC, while node and bank are killed: no effect is lost, none comes twice.
+/// Transfers money with sagas and TCC through dtm's own Java client while the node and the bank are
+/// killed. No effect may be lost or applied twice.
 @Timeout(value = 20 * 60)
 class TransfersTest {
 
@@ -118,7 +119,8 @@ class TransfersTest {
         }
     }
 
-    /// Fills in how each transfer ended; one that was never begun is not there.
+    /// Records the final status of each transfer in `ends`. A transfer that never began has no
+    /// entry.
     private static boolean haveEnded(int port, Map<String, String> ends) throws Exception {
         for (int i = 0; i < TRANSFERS; i++) {
             String gid = "transfer-" + i;
@@ -137,7 +139,8 @@ class TransfersTest {
         return true;
     }
 
-    /// What the bank has notes of is what the log says, until a note is lost.
+    /// Checks that the bank's records match the transaction log, and that reconciliation detects a
+    /// lost record.
     private void reconcile(NodeProcess node) throws Exception {
         TransactionClient client = TransactionClient.to("http://127.0.0.1:" + node.dtmPort());
         String service = "http://127.0.0.1:" + bankPort;

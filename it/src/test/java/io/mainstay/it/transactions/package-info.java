@@ -1,4 +1,5 @@
-/// Transactions across services, with stock clients and real databases, while nodes and services are killed. Start with [TransfersTest].
+/// Tests distributed transactions with stock clients and real databases, while nodes and services
+/// are killed. Start with [TransfersTest].
 @NullMarked
 package io.mainstay.it.transactions;
 

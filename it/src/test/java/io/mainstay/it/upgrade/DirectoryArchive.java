@@ -13,7 +13,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
-/// A folder in one small file: segments of a journal are mostly zeros, which only a second compression brings down.
+/// Packs a directory into one small file. Journal segments are mostly zeros, and only a second
+/// compression pass makes them small.
 final class DirectoryArchive {
 
     private DirectoryArchive() {}

@@ -15,13 +15,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Makes the archives that [UpgradeTest] opens, with a build of the release that they are of. No test by itself; it runs when it is named:
+/// Creates the archives that [UpgradeTest] opens, using a build of the release that they represent.
+/// It is not a test and runs only when named:
 ///
 /// ```
 /// git worktree add /tmp/first aff6185 && (cd /tmp/first && mvn -o -q -DskipTests package)
 /// mvn -o -pl it -am test -Dtest=DirectoryMaker -Dfirst.release=/tmp/first/server/target -Dsurefire.failIfNoSpecifiedTests=false
 /// ```
-/// Each holds the folder `data` of a node that was killed or stopped in order, `expected.json`, and the cache of a Java client.
+/// Each archive holds the `data` directory of a node that was killed or stopped cleanly,
+/// `expected.json`, and the cache of a Java client.
 class DirectoryMaker {
 
     private static final Path ARCHIVES = Path.of("src/test/resources/first-release");
@@ -55,7 +57,7 @@ class DirectoryMaker {
         try (NodeProcess node =
                 NodeProcess.start(
                         JavaProcess.sameJava(),
-                        // That release takes 8 MiB for each raft group when it starts.
+                        // That release allocates 8 MiB per raft group at startup.
                         List.of("-Xmx1g"),
                         classpath(),
                         home,

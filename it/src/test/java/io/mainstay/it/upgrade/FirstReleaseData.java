@@ -32,7 +32,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// What a directory of an earlier release holds: [#fill] writes it with stock clients, [#check] looks at each value of it.
+/// The content of the first release's data directory. [#fill] writes it with stock clients, and
+/// [#check] verifies every value.
 final class FirstReleaseData {
 
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -49,10 +50,9 @@ final class FirstReleaseData {
         return new BasicProperties.Builder().deliveryMode(2).headers(headers);
     }
 
-    // --- writing
-    // -----------------------------------------------------------------------------------
+    // --- writing ---------------------------------------------------------------------------------
 
-    /// @return what is to be kept beside the directory, for [#check]
+    /// @return the values to store beside the directory, for [#check]
     static Expected fill(NodeProcess node, Connection open, Path cache) throws Exception {
         Channel channel = open.createChannel();
         channel.confirmSelect();
@@ -61,7 +61,7 @@ final class FirstReleaseData {
         registry(node);
         try (RevisionCheckingSubscriber subscriber = new RevisionCheckingSubscriber(node.grpcPort(), cache, Credentials.NONE)) {
             subscriber.awaitStored();
-            // Views are saved a moment later.
+            // The client saves its views asynchronously.
             Conditions.await(
                     "three views in the client's cache",
                     TIMEOUT,
@@ -72,12 +72,12 @@ final class FirstReleaseData {
                     });
         }
         String bearer = users(node);
-        // Acknowledgements are logged a moment later.
+        // The node writes acks to the log asynchronously.
         Thread.sleep(500);
         return new Expected(bearer, registryOf(node), topologyOf(node));
     }
 
-    /// The connection that is open when the node ends, with deliveries in hand.
+    /// Opens a connection, such as the one that holds unacked deliveries when the node stops.
     static Connection connect(NodeProcess node, String user, String password) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
@@ -131,14 +131,14 @@ final class FirstReleaseData {
         channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
         GetResponse rejected = get(channel, "short");
         channel.basicReject(rejected.getEnvelope().getDeliveryTag(), false);
-        // Three are settled, four are in hand when the node ends.
+        // Three messages are acked and four are unacked when the node stops.
         for (int i = 0; i < 7; i++) {
             GetResponse got = get(channel, "classic");
             if (i < 3) {
                 channel.basicAck(got.getEnvelope().getDeliveryTag(), false);
             }
         }
-        // Given back: the queue counts it.
+        // Requeue one message, so that the queue records a delivery count.
         channel.basicNack(get(channel, "quorum").getEnvelope().getDeliveryTag(), false, true);
         Conditions.await(
                 "the rejected message among the dead letters",
@@ -186,7 +186,7 @@ final class FirstReleaseData {
         assertThat(response.status()).as(response.body()).isBetween(200, 299);
     }
 
-    /// @return what a client with the token sends
+    /// @return the `Authorization` header for the token
     private static String users(NodeProcess node) throws Exception {
         String users = node.httpUrl() + "/api/v1/users/";
         assertAccepted(TestHttp.call("PUT", users + ROOT, "{\"password\":\"" + PASSWORD + "\"}"));
@@ -223,15 +223,14 @@ final class FirstReleaseData {
         return "Basic " + Base64.getEncoder().encodeToString(both);
     }
 
-    // --- looking
-    // -----------------------------------------------------------------------------------
+    // --- verifying -------------------------------------------------------------------------------
 
     /// @param bearer a token of the user `root`
     /// @param registry each instance with its revision
-    /// @param topology definitions as they are exported
+    /// @param topology the exported definitions
     record Expected(String bearer, JsonNode registry, JsonNode topology) {}
 
-    /// A client whose views are of the earlier release hears of what changes now.
+    /// Checks that a client with views cached from the earlier release is notified of new changes.
     static void checkClient(NodeProcess node, Path cache) throws Exception {
         try (RevisionCheckingSubscriber subscriber =
                 new RevisionCheckingSubscriber(node.grpcPort(), cache, Credentials.basic(ROOT, PASSWORD))) {
@@ -239,7 +238,7 @@ final class FirstReleaseData {
         }
     }
 
-    /// @param authorization empty if the node asks for none
+    /// @param authorization empty if the node requires none
     static void change(NodeProcess node, RevisionCheckingSubscriber subscriber, String authorization)
             throws Exception {
         subscriber.awaitStored();
@@ -277,7 +276,7 @@ final class FirstReleaseData {
         subscriber.assertRevisionsNeverDecreased();
     }
 
-    /// Looks at everything; takes the messages out.
+    /// Verifies all content. Consumes the messages.
     static void check(NodeProcess node, Expected expected) throws Exception {
         checkRegistry(node, expected);
         ((ObjectNode) expected.topology).remove("product_version");
@@ -287,7 +286,8 @@ final class FirstReleaseData {
         }
     }
 
-    /// Whatever the earlier release said is said now, in the same words. More may be said.
+    /// Asserts that every value the earlier release returned is unchanged. Additional fields are
+    /// allowed.
     private static void assertContainsAll(String where, JsonNode before, JsonNode now) {
         if (before.isObject()) {
             before.properties()
@@ -327,7 +327,8 @@ final class FirstReleaseData {
         assertThat(TestHttp.get(node.httpUrl() + "/api/v1/overview").status()).isEqualTo(401);
     }
 
-    /// Each instance as people see it, without its lease, which began anew.
+    /// Returns each instance as the admin API shows it, without its lease, which restarts with the
+    /// node.
     private static JsonNode registryOf(NodeProcess node) throws Exception {
         ObjectNode all = JSON.createObjectNode();
         for (String namespace : List.of("default", "team-a")) {
@@ -351,7 +352,7 @@ final class FirstReleaseData {
         return all;
     }
 
-    /// What was not to outlive the node is left out.
+    /// Returns the exported definitions, without the transient ones.
     private static JsonNode topologyOf(NodeProcess node) throws Exception {
         JsonNode all =
                 JSON.readTree(
@@ -405,7 +406,7 @@ final class FirstReleaseData {
             assertThat(channel.basicGet(queue, true)).as(queue).isNull();
         }
         checkStream(channel);
-        // The directory goes on where it was.
+        // The upgraded directory accepts new writes.
         channel.confirmSelect();
         channel.queueDeclare("passing", false, false, false, null);
         for (String queue : List.of("classic", "quorum", "stream", "passing")) {

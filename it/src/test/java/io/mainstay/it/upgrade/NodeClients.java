@@ -18,7 +18,7 @@ import java.util.Properties;
 
 /// Connects to a node with the data of [ReleasedData] as its administrator.
 ///
-/// @param facts what the writing release generated, such as tokens; stored beside the data
+/// @param facts values that the writing release generated, such as tokens; stored beside the data
 record NodeClients(NodeProcess node, Properties facts) {
 
     static final Duration DEADLINE = Duration.ofSeconds(90);
@@ -34,7 +34,8 @@ record NodeClients(NodeProcess node, Properties facts) {
         return "Basic " + Base64.getEncoder().encodeToString(pair);
     }
 
-    /// Calls the admin API and expects success. Single quotes in the body stand for double ones.
+    /// Calls the admin API and expects success. Single quotes in the body are replaced by double
+    /// quotes.
     JsonNode api(String method, String path, String body) throws Exception {
         return call(method, node.httpUrl() + "/api/v1/" + path, body);
     }

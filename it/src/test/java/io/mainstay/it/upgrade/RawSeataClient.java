@@ -73,7 +73,7 @@ final class RawSeataClient implements AutoCloseable {
         void write(DataOutputStream out) throws IOException;
     }
 
-    /// Returns the response behind its result code, which must be success.
+    /// Returns the part of the response after its result code, which must be success.
     private DataInputStream call(int type, Body body) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);

@@ -9,7 +9,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// The content of the checked-in data directory of 0.2.0: how it was written, and how it is verified.
+/// The content of the checked-in data directory of 0.2.0: how it was written, and how it is
+/// verified.
 ///
 /// Everything exists twice, under names that end with its part: [#SNAPSHOT] is in the snapshots,
 /// and [#TAIL] only in the log behind them.

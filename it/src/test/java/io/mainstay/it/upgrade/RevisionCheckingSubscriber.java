@@ -19,14 +19,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// The Java client, subscribed to services that are there, that change and that have gone. Their revisions never go back.
+/// A Java client subscribed to unchanged, changing and removed services. Checks that their
+/// revisions never decrease.
 final class RevisionCheckingSubscriber implements AutoCloseable {
 
     private final MainstayClient client;
     private final TreeMap<String, Subscription> subscriptions = new TreeMap<>();
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
 
-    /// @param cache where views survive the client
+    /// @param cache the directory in which the client persists its views
     RevisionCheckingSubscriber(int port, Path cache, Credentials credentials) {
         ClientOptions.Builder options =
                 ClientOptions.builder()

@@ -13,8 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A client that runs while its node is upgraded. Needs a build of the first release, as [DirectoryMaker] does; [UpgradeTest] has a client that was stopped
-/// meanwhile.
+/// Tests a client that keeps running while its node is upgraded. Needs a build of the first
+/// release, as [DirectoryMaker] does. [UpgradeTest] covers a client that was stopped during the
+/// upgrade.
 @EnabledIfSystemProperty(named = "first.release", matches = ".+")
 class RunningClientTest {
 

@@ -17,7 +17,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/// Directories of the first release that is kept (aff6185), opened by the present one. How they are made: [DirectoryMaker].
+/// Opens data directories of the oldest supported release (aff6185) with the current one.
+/// [DirectoryMaker] creates them.
 class UpgradeTest {
 
     static final int[] GROUPS = {1, 8, 64};

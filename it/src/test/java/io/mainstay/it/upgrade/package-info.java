@@ -1,4 +1,5 @@
-/// Data directories of earlier releases, which the present one must open whole. Start with [UpgradeTest].
+/// Tests that the current release opens the data directories of earlier releases without loss.
+/// Start with [UpgradeTest].
 @NullMarked
 package io.mainstay.it.upgrade;
 

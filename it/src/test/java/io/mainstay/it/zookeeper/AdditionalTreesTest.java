@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// A tree of its own by its port over TLS, as clients and people reach it.
+/// Tests an additional znode tree on its own TLS port, through clients and the CLI.
 class AdditionalTreesTest {
 
     @TempDir Path directory;

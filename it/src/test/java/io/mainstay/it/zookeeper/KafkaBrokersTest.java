@@ -32,7 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Two brokers of Kafka 3.9 whose ZooKeeper is a node: they elect their controller, make topics and serve them while the node is killed, and while the controller is.
+/// Runs two Kafka 3.9 brokers that use a node as their ZooKeeper. They elect a controller, create
+/// topics and serve them while the node is killed, and while the controller is killed.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class KafkaBrokersTest {
 
@@ -49,7 +50,7 @@ class KafkaBrokersTest {
         return "127.0.0.1:" + node.zooKeeperPort();
     }
 
-    /// @param replicationFactor of what the brokers note for themselves
+    /// @param replicationFactor the replication factor of the brokers' internal topics
     private JavaProcess start(String zooKeeper, int broker, int replicationFactor) throws IOException {
         Path properties = directory.resolve("broker-" + broker + ".properties");
         Files.write(

@@ -19,13 +19,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// ZooKeeper's C library and Python's kazoo, as Debian has them, with a node in the place of their server.
+/// Runs Debian's builds of ZooKeeper's C library and of Python's kazoo against a node.
 class OtherLanguagesTest {
 
     private static final Path KAZOO = Path.of("/usr/lib/python3/dist-packages/kazoo/tests");
     private static final Path PYTHON = Path.of("/usr/bin/python3");
 
-    /// What of kazoo's tests takes seconds.
+    /// The kazoo tests that take only seconds.
     private static final List<String> SHORT = List.of("barrier", "counter", "lease", "party");
 
     private static final List<String> MORE =
@@ -49,7 +49,7 @@ class OtherLanguagesTest {
         node =
                 NodeProcess.start(
                         directory.resolve("node"),
-                        // The password "test", which kazoo's tests know.
+                        // The digest of the password "test", which kazoo's tests use.
                         "zookeeper.super-digest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=");
     }
 
@@ -99,7 +99,7 @@ class OtherLanguagesTest {
         }
     }
 
-    /// What it says, if it ends well.
+    /// Runs a command that must succeed, and returns its output.
     private static String run(List<String> command) throws IOException, InterruptedException {
         Path log = Files.createTempFile(directory, "run", ".log");
         Process process =

@@ -26,14 +26,14 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// A client sends changes without waiting for their answers, and the node cannot take them all.
+/// Tests a client that pipelines more writes than the node can accept.
 class PipelinedChangesTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir Path home;
 
-    /// Three times the bytes that a tree has under way at most.
+    /// Sends three times the bytes that a tree allows in flight.
     @Test
     void clientThatSendsTooMuchIsThrottled() throws Exception {
         int changes = 220;
@@ -65,7 +65,7 @@ class PipelinedChangesTest {
         return client.call(OpCode.exists, new ExistsRequest(path, false)).header().getErr() == 0;
     }
 
-    /// A full disk takes deletions, and sessions that come back.
+    /// A node with a full disk still accepts deletes and reconnecting sessions.
     @Test
     void deleteIsNotAppliedAfterARejectedCreate() throws Exception {
         ConnectResponse session;

@@ -19,7 +19,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.function.Predicate;
 
-/// The example `spring-zookeeper`: stock Spring Cloud ZooKeeper on the port of a node. Its applications find each other and what they are configured with, also after the node was killed.
+/// Runs the example `spring-zookeeper`: stock Spring Cloud ZooKeeper against a node. The
+/// applications must find each other and their configuration, also after the node is killed.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SpringZooKeeperTest {
 
@@ -40,7 +41,7 @@ class SpringZooKeeperTest {
         return "127.0.0.1:" + node.zooKeeperPort();
     }
 
-    /// Until the last line of that kind is as wanted.
+    /// Waits until the last output line of this kind matches.
     private static void awaitLast(
             SpringProgram program, String kind, String what, Predicate<String> wanted) {
         program.await(
@@ -89,7 +90,7 @@ class SpringZooKeeperTest {
                     client.setData().forPath(GREETING, bytes("good morning"));
                     awaitGreeting(one, "good morning");
                     awaitGreeting(two, "good morning");
-                    // Curator deletes its instance and makes it anew whenever it connects again.
+                    // Curator deletes and recreates its instance on every reconnect.
                     awaitInstances(one, both);
                     awaitInstances(two, both);
                     two.process().terminate();

@@ -37,7 +37,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// What applications do with a ZooKeeper, by its own client and by Curator.
+/// Tests typical application use of ZooKeeper, through its own client and through Curator.
 class StockZooKeeperClientTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -103,7 +103,8 @@ class StockZooKeeperClientTest {
         }
     }
 
-    /// The requests come in one piece, and their answers are more than the node keeps for a client.
+    /// The requests arrive together, and their responses exceed what the node buffers for one
+    /// client.
     @Test
     void manyLargeZnodesAreReadAtOnce() throws Exception {
         byte[] data = new byte[900_000];
@@ -113,7 +114,7 @@ class StockZooKeeperClientTest {
             client.create("/large", data, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             for (int i = 0; i < 200; i++) {
                 if (i == 100) {
-                    // What follows waits for it.
+                    // Later requests wait for this write.
                     client.setData("/large", data, -1, (code, path, context, stat) -> {}, null);
                 }
                 client.getData(

@@ -48,7 +48,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
-/// `mainstay znode import` from a real ZooKeeper: clients see the same stats at both afterwards.
+/// Tests `mainstay znode import` from a real ZooKeeper. Afterwards clients must see the same stats
+/// on both.
 class ZnodeImportTest {
 
     private static final String OWNER = "owner:secret";

@@ -1,4 +1,5 @@
-/// ZooKeeper's stock clients against a node in a process of its own.
+/// Tests ZooKeeper's stock clients against a node in its own process. Start with
+/// [StockZooKeeperClientTest].
 @NullMarked
 package io.mainstay.it.zookeeper;
 

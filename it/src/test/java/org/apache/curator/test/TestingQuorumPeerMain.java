@@ -20,28 +20,28 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Takes the place of the class with which Curator's tests start one server of several: a node of a cluster, in a process of its own. Named as that class, and before it
-/// on the class path.
+/// Replaces the class with which Curator's tests start one server of an ensemble. It has the same
+/// name and comes first on the class path. This version starts a cluster node in its own process.
 ///
-/// A server that is stopped is killed here: what clients were told has to outlive that.
+/// Stopping a server kills the node, so acknowledged writes must survive a kill.
 public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Pattern VOTERS = Pattern.compile("\"voters\"\\s*:\\s*\\[([^\\]]*)\\]");
 
-    /// Raft groups whose members are all nodes: one for all, and eight of services.
+    /// The raft groups that have every node as a member: the meta group and eight service groups.
     private static final int CLUSTER_WIDE_GROUPS = 9;
 
     private static final Pattern SERVER = Pattern.compile("server\\.\\d+");
 
-    /// All that were started, by the port of their clients: a server is started again as another object.
+    /// All started nodes by client port. Curator restarts a server through a new object.
     private static final Map<Integer, Started> STARTED = new HashMap<>();
 
     private int port = -1;
 
     private record Started(Path home, NodeProcess node, String peerAddress) {}
 
-    /// Whether several servers of a test are a cluster of nodes from now on; if not, they are ZooKeeper's.
+    /// Selects whether later ensembles are clusters of nodes or real ZooKeeper servers.
     public static void useNodeClusters(boolean taken) {
         TestingZooKeeperServer.hasZooKeeperServerEmbedded = !taken;
     }
@@ -81,7 +81,8 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
                 .toList();
     }
 
-    /// A node is ready once it reaches enough of the others, which may be about to start.
+    /// A node is ready only once it reaches a majority, and the other nodes may still be about to
+    /// start.
     private static void restart(NodeProcess node, List<Integer> ensemble)
             throws InterruptedException {
         Thread start = Thread.ofPlatform().start(node::restart);

@@ -7,8 +7,9 @@ import java.util.Set;
 import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
 
-/// Takes the place of the class with which ZooKeeper's tests look at the beans of its server: a node has none of them, and no client sees them. Named as that class, and
-/// before it on the class path.
+/// Replaces the class with which ZooKeeper's tests inspect the server's MBeans. A node has none,
+/// and clients never see them. It has the same name as the original and comes first on the class
+/// path.
 public final class JMXEnv {
 
     private JMXEnv() {}

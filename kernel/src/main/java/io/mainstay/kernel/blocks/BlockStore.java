@@ -4,34 +4,39 @@ import io.mainstay.common.Check;
 
 import org.jspecify.annotations.Nullable;
 
-/// Keeps full blocks of a state machine's indexes outside of the heap. What a block holds never changes, so it may live anywhere; handles mean something to one member
-/// only. Apply thread only, but for [#get].
+/// Stores the full blocks of a state machine's indexes outside the heap.
+///
+/// Blocks are immutable, so they can be stored anywhere. A handle is valid on one replica only.
+/// Confined to the apply thread, except for [#get].
 public interface BlockStore {
 
-    /// Keeps everything in the heap: for tests and simulations.
+    /// Leaves all blocks on the heap. For tests and simulations.
     BlockStore NONE = new HeapOnly();
 
-    /// Keeps a block and returns its handle, above 0; or 0 if it cannot now.
+    /// Stores a block and returns its positive handle, or 0 if the block cannot be stored now.
     long put(long[] block);
 
-    /// The block of a handle. Any thread; another one than the apply thread must expect that the block is gone.
+    /// Returns the block with this handle. Callable on any thread, but outside the apply thread the
+    /// block may already be deleted.
     long[] get(long handle);
 
-    /// The block is not needed any more, once the next snapshot is durable.
+    /// Releases the block once the next snapshot is durable.
     void free(long handle);
 
-    /// The folder of the data directory where the blocks lie in files, each under a name that no other member has ever used; null if they lie elsewhere.
+    /// Returns the subdirectory of the data directory that holds the block files, or null if the
+    /// blocks are stored elsewhere. File names are unique across all replicas.
     default @Nullable String directory() {
         return null;
     }
 
-    /// Makes everything that was put durable: a snapshot that names the handles follows.
+    /// Makes all stored blocks durable. Called before a snapshot that refers to their handles.
     void sync();
 
-    /// A snapshot that was taken at the last [#sync] is durable, and no older one is used again.
+    /// Reports that the snapshot taken at the last [#sync] is durable, and that no older one will
+    /// be used again.
     void onSnapshotDurable();
 
-    /// After a restore: exactly these handles are in use.
+    /// Reports that exactly these handles are in use after a restore.
     void onRestored(Iterable<Long> handles);
 
     /// See [#NONE].

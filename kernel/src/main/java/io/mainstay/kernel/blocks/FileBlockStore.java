@@ -21,20 +21,23 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Blocks of one state machine in files, `<directory>/<number>.blocks` and a copy of each, see
-/// [MirroredBlockFile], with [#BLOCKS] slots that are written once, in order.
+/// Stores the blocks of one state machine in mirrored files, `<directory>/<number>.blocks` (see
+/// [MirroredBlockFile]). Each file has [#BLOCKS] slots, which are written once and in order.
 ///
-/// A handle is file number × slots + slot + 1. A file goes when nothing in it is used and a
-/// snapshot that does without it is durable; a start begins a new file, with a number that no
-/// member has ever used: so others can take copies beside their own. Apply thread only, but for
-/// [#get].
+/// A handle is file number × slots + slot + 1. A file is deleted once none of its blocks is in use
+/// and a snapshot that does not refer to it is durable. Each restart begins a new file with a
+/// number that no replica has used, so other replicas can store transferred files next to their
+/// own.
+///
+/// Confined to the apply thread, except for [#get].
 public final class FileBlockStore implements BlockStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileBlockStore.class);
 
     private static final int BLOCKS = 256;
 
-    /// Files, each with its copy, that stay open: as many queues can be read from different ones without opening any.
+    /// The max number of mirrored files kept open. That many queues can read from different files
+    /// without reopening any.
     static final int MAX_OPEN_FILES = 16;
 
     private final Disk disk;
@@ -42,37 +45,38 @@ public final class FileBlockStore implements BlockStore {
     private final Map<Long, MirroredBlockFile> files = new ConcurrentHashMap<>();
     private final ByteBuffer buffer = ByteBuffer.allocate(MirroredBlockFile.SLOT_BYTES);
 
-    /// When each file was used last, by a count of uses.
+    /// The value of `useCounter` at the last use of each file.
     private final Map<Long, Long> lastUses = new ConcurrentHashMap<>();
 
     private final AtomicLong useCounter = new AtomicLong();
 
-    /// Blocks in use, by file.
+    /// The number of blocks in use, by file.
     private final Map<Long, Integer> liveBlocks = new HashMap<>();
 
     private final Set<Long> unsynced = new HashSet<>();
 
-    /// Files without a block in use: before the last snapshot was taken, and since.
+    /// Files with no block in use: since before the last snapshot, and since after it.
     private final Set<Long> deleteAfterThisSnapshot = new HashSet<>();
 
     private final Set<Long> deleteAfterNextSnapshot = new HashSet<>();
     private long file = -1;
     private int slot = BLOCKS;
 
-    /// The first file has this number, or the next one if it is 0.
+    /// The number of the first file. If 0, numbering continues after the existing files.
     private final long firstFileNumber;
 
-    /// Files of one process, and bits to tell processes apart.
+    /// Bits of a file number that count the files of one process, and bits that identify the
+    /// process.
     private static final int FILES_BITS = 14;
 
     private static final int PROCESS_BITS = 40;
 
-    /// Those of the queues of a raft group.
+    /// Creates the store for the queues of a raft group.
     public FileBlockStore(Platform platform, int group) {
         this(platform, queueDirectory(group));
     }
 
-    /// @param directory nobody else's: what is not in use there is deleted
+    /// @param directory owned exclusively by this store, which deletes unused files in it
     public FileBlockStore(Platform platform, String directory) {
         this(
                 platform.disk(),
@@ -80,7 +84,7 @@ public final class FileBlockStore implements BlockStore {
                 platform.random().nextLong() >>> Long.SIZE - PROCESS_BITS << FILES_BITS);
     }
 
-    /// Of a member that never gives its files to another one.
+    /// Creates the store for a replica that never transfers its files to another one.
     FileBlockStore(Disk disk, int group) {
         this(disk, queueDirectory(group), 0);
     }
@@ -100,12 +104,12 @@ public final class FileBlockStore implements BlockStore {
         return "index/" + group;
     }
 
-    /// Removes what the queues of a raft group left that has no member here any more.
+    /// Deletes the queue index files of a raft group that no longer has a replica on this node.
     public static void deleteAll(Disk disk, int group) throws IOException {
         deleteAll(disk, queueDirectory(group));
     }
 
-    /// The same for others than queues.
+    /// Deletes all block files in `directory`. For state machines other than queues.
     public static void deleteAll(Disk disk, String directory) throws IOException {
         for (String name : disk.list(directory)) {
             disk.delete(directory + "/" + name);
@@ -151,7 +155,7 @@ public final class FileBlockStore implements BlockStore {
                 number, n -> new MirroredBlockFile(disk, directory, n, this::closeLeastRecentlyUsed));
     }
 
-    /// A file was opened: those that nobody used for long are closed. Any thread.
+    /// Closes the least recently used files after a file was opened. Callable on any thread.
     private void closeLeastRecentlyUsed() {
         List<Long> open = new ArrayList<>();
         files.forEach(
@@ -209,7 +213,7 @@ public final class FileBlockStore implements BlockStore {
 
     private void delete(long number) {
         liveBlocks.remove(number);
-        // It stays known as deleted as long as somebody who reads beside us may hold it.
+        // The file stays marked as deleted while a concurrent reader may still hold it.
         mirroredFile(number).delete();
         files.remove(number);
         lastUses.remove(number);
@@ -222,7 +226,7 @@ public final class FileBlockStore implements BlockStore {
         deleteAfterThisSnapshot.clear();
         unsynced.clear();
         slot = BLOCKS;
-        // Copies of another member may have taken the place of files that are open.
+        // Files from another replica may have replaced the ones that are open.
         List<MirroredBlockFile> before = List.copyOf(files.values());
         files.clear();
         before.forEach(MirroredBlockFile::close);

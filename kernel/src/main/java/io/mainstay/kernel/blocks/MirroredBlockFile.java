@@ -11,24 +11,26 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// One file of blocks and its copy, the same bytes in both: what is damaged in one is read from the other and written again.
+/// A block file and its identical mirror. A slot that is corrupt in one file is read from the other
+/// and rewritten.
 ///
 /// ```
 /// slot: magic (4) | crc32c of file number, slot and longs (4) | count of longs (8) | longs, big-endian
 /// ```
-/// Slots are written by the apply thread, each once; any thread reads. What is [closed][#close] opens itself again when it is needed.
+/// The apply thread writes each slot once; any thread may read. A [closed][#close] file is reopened
+/// on demand.
 final class MirroredBlockFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(MirroredBlockFile.class);
 
-    /// Names of both, behind the number.
+    /// The name suffixes of the file and its mirror.
     static final List<String> SUFFIXES = List.of(".blocks", ".copy");
 
     static final int MAX_LONGS = 4 * 1024;
 
     private static final int MAGIC = 0x4D535132;
 
-    /// Of files that had no copy yet: the checksum is of the longs alone.
+    /// The magic of the older format without mirrors, whose checksum covers only the longs.
     private static final int LEGACY_MAGIC = 0x4D535131;
 
     private static final int HEADER_BYTES = 16;
@@ -40,17 +42,17 @@ final class MirroredBlockFile {
     private final Disk.@Nullable File[] open = new Disk.File[SUFFIXES.size()];
     private final Runnable onOpen;
 
-    // Guarded by this object, like what is open.
+    // The following fields and `open` are guarded by `this`.
 
-    /// How many read or write now.
+    /// The number of reads and writes in progress.
     private int activeUsers;
 
-    /// What was written may not be on the disk: closed now, a file may hide that it failed.
+    /// Whether there are unsynced writes. Closing the file now could hide a write failure.
     private boolean unsynced;
 
     private boolean deleted;
 
-    /// @param onOpen runs, on any thread, when a file was opened
+    /// @param onOpen runs, on any thread, after a file was opened
     MirroredBlockFile(Disk disk, String directory, long number, Runnable onOpen) {
         this.disk = disk;
         this.directory = directory;
@@ -58,7 +60,7 @@ final class MirroredBlockFile {
         this.onOpen = onOpen;
     }
 
-    /// The number of a file or copy of that name, or -1.
+    /// Returns the number in the name of a block file or mirror, or -1 for any other name.
     static long numberOf(String name) {
         for (String suffix : SUFFIXES) {
             if (name.endsWith(suffix)) {
@@ -72,7 +74,7 @@ final class MirroredBlockFile {
         return directory + "/" + String.format("%012d", number) + SUFFIXES.get(mirror);
     }
 
-    /// Makes both files; their names are durable on return.
+    /// Creates both files. Their directory entries are durable on return.
     void create() throws IOException {
         synchronized (this) {
             for (int mirror = 0; mirror < open.length; mirror++) {
@@ -88,7 +90,7 @@ final class MirroredBlockFile {
         T apply(Disk.File file) throws IOException;
     }
 
-    /// Nobody closes the file meanwhile, but for its deletion.
+    /// Runs `operation` on one of the files, which stays open meanwhile unless it is deleted.
     private <T> T withFile(int mirror, FileOperation<T> operation) throws IOException {
         Disk.File file;
         boolean opens;
@@ -121,7 +123,7 @@ final class MirroredBlockFile {
         return found;
     }
 
-    /// @param buffer of [#SLOT_BYTES], to work in
+    /// @param buffer a scratch buffer of [#SLOT_BYTES]
     void write(int slot, long[] block, ByteBuffer buffer) throws IOException {
         ByteBuffer bytes = encode(slot, block, buffer);
         synchronized (this) {
@@ -155,9 +157,9 @@ final class MirroredBlockFile {
         return (int) crc.getValue();
     }
 
-    /// The block in a slot.
+    /// Reads the block in a slot.
     ///
-    /// @throws IllegalStateException if both files are damaged there
+    /// @throws IllegalStateException if the slot is corrupt in both files
     long[] read(int slot) {
         for (int mirror = 0; mirror < open.length; mirror++) {
             long[] block = readFrom(mirror, slot);
@@ -177,7 +179,7 @@ final class MirroredBlockFile {
                                 (long) (slot + 1) * SLOT_BYTES));
     }
 
-    /// What stands there; `null` if it is not what was written.
+    /// Reads a slot from one of the files. Returns `null` if it is corrupt or unreadable.
     private long @Nullable [] readFrom(int mirror, int slot) {
         ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES);
         try {
@@ -209,10 +211,10 @@ final class MirroredBlockFile {
         };
     }
 
-    /// Writes a slot again, durably; that it cannot be done harms nobody now.
+    /// Rewrites a slot durably. A failure is only logged, since the block is still readable.
     private synchronized void repair(int mirror, int slot, long[] block, boolean logRepair) {
         if (deleted) {
-            // Whoever reads it comes too late.
+            // The file was deleted during the read.
             return;
         }
         String name = disk.describe(name(mirror));
@@ -247,9 +249,10 @@ final class MirroredBlockFile {
         }
     }
 
-    /// At a start: if one of the files is not there or too short, what is used of it is written again from the other.
+    /// Rebuilds the used slots of a missing or truncated file from the other file. Called at
+    /// startup.
     ///
-    /// @param slots in use
+    /// @param slots the slots in use
     void repairIncomplete(Iterable<Integer> slots) {
         int last = 0;
         for (int slot : slots) {
@@ -302,7 +305,7 @@ final class MirroredBlockFile {
         return false;
     }
 
-    /// Closes what is open, unless somebody is at it or it is not synced.
+    /// Closes the open files, unless they are in use or have unsynced writes.
     synchronized void close() {
         if (activeUsers > 0 || unsynced) {
             return;
@@ -323,7 +326,7 @@ final class MirroredBlockFile {
         }
     }
 
-    /// Nobody opens them any more.
+    /// Deletes both files and prevents them from being reopened.
     synchronized void delete() {
         deleted = true;
         for (int mirror = 0; mirror < open.length; mirror++) {

@@ -1,6 +1,6 @@
-/// Blocks of numbers that a state machine keeps outside of the heap, so that what waits long costs
-/// no memory: [BlockStore] is what a machine sees, [FileBlockStore] keeps them in files with a copy
-/// of each.
+/// Off-heap storage for the index blocks of a state machine, so that a long backlog costs no
+/// memory. Start with [BlockStore], the interface that state machines use. [FileBlockStore]
+/// implements it with mirrored files.
 @NullMarked
 package io.mainstay.kernel.blocks;
 

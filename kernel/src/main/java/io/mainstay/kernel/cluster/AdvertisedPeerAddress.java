@@ -5,20 +5,21 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
-/// Where this node is to be reached by others, as people configure it.
+/// The configured address at which other nodes reach this node.
 ///
-/// @param host with or without a port; empty: the address from which this node reaches the others
-/// @param port for other nodes, if `host` has none; 0: a free one
+/// @param host a host with or without a port; if empty, the local address that this node uses to
+///     reach the others
+/// @param port the peer port, used if `host` has none; 0 picks a free port
 public record AdvertisedPeerAddress(String host, int port) {
 
-    /// As the node says it to others: `host:port`.
+    /// Returns the `host:port` that this node advertises when it joins through `target`.
     ///
-    /// @throws IOException with a sentence for people
+    /// @throws IOException with a user-facing message
     String resolveFor(JoinTarget target) throws IOException {
         return host.isEmpty() ? withPort(localAddressFor(target.address()), port) : withDefaultPort(host);
     }
 
-    /// As `address` says it, with this node's port if it has none.
+    /// Returns `address`, with this node's port appended if it has none.
     ///
     /// @throws IOException if no port is free
     public String withDefaultPort(String address) throws IOException {
@@ -40,7 +41,7 @@ public record AdvertisedPeerAddress(String host, int port) {
         }
     }
 
-    /// Nothing is sent: the system only says which way it would go.
+    /// Returns the local address of the route to `remote`. Sends no packet.
     private static String localAddressFor(String remote) throws IOException {
         InetSocketAddress remoteSocket = PeerAddressBook.parseAddress(remote);
         try (DatagramSocket socket = new DatagramSocket()) {

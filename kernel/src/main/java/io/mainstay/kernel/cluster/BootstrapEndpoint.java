@@ -9,7 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Answers those who have no certificate of the cluster: how far this node is, to who shares its secret, and whether they are let in. Any thread.
+/// Serves requests from nodes that have no cluster certificate: seed discovery, removal probes and
+/// joins. Thread-safe.
 final class BootstrapEndpoint {
 
     private final MembersMachine machine;
@@ -23,14 +24,13 @@ final class BootstrapEndpoint {
         this.machine = machine;
     }
 
-    /// @param seeds with whom this node is to be in one cluster; null: it answers nobody who asks
-    ///     for that
+    /// @param seeds the configured seed nodes; if null, discovery requests are rejected
     void setSeedNodes(@Nullable SeedNodes seeds) {
         seedNodes = seeds;
     }
 
-    /// @param caFingerprint's fingerprint, by which this side of a connection is certified from
-    ///     here on
+    /// @param caFingerprint identifies the CA that issued the certificate which this node presents
+    ///     from now on
     void setCaFingerprint(byte[] caFingerprint) {
         fingerprint = caFingerprint;
     }
@@ -40,7 +40,7 @@ final class BootstrapEndpoint {
         state = newState;
     }
 
-    /// Somebody can be let in from here on.
+    /// Accepts join requests from now on.
     void enableJoins(JoinHandler handler) {
         joinHandler = handler;
     }

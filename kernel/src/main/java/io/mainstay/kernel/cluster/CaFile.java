@@ -8,7 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 
-/// The authority as the data directory knew it last. `meta` has it, too, and a node that was away until its certificate ended hears nothing of `meta` before it has another one.
+/// The last known cluster CA, cached in the data directory. A node whose certificate expired while
+/// it was down cannot read the CA from `meta` until it has a new certificate.
 final class CaFile {
 
     private static final String FILE = "authority";
@@ -16,7 +17,8 @@ final class CaFile {
 
     private CaFile() {}
 
-    /// Null if there is none, or if it is damaged: it is written again as soon as the node hears of the others.
+    /// Returns null if the file is missing or corrupt. It is rewritten once the node is in contact
+    /// with its peers.
     static @Nullable ClusterCa read(Disk disk) throws IOException {
         if (!disk.exists(FILE)) {
             return null;
@@ -34,7 +36,7 @@ final class CaFile {
         }
     }
 
-    /// @param encoded by [ClusterCa#encode]
+    /// @param encoded the output of [ClusterCa#encode]
     static void write(Disk disk, byte[] encoded) throws IOException {
         String tempFile = FILE + ".tmp";
         try (Disk.File file = disk.open(tempFile, true)) {

@@ -27,12 +27,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// Replaces the authority while the nodes talk to each other. `meta` has each step, so whoever asks again goes on where somebody else ended.
+/// Rotates the cluster CA while the nodes stay connected. Each step is recorded in `meta`, so
+/// running the rotation again resumes an interrupted one.
 ///
 /// ```
-/// old certifies, new is good, too     until every node has heard of it
-/// new certifies, old is good, too     until every node has a certificate of the new one
-/// new certifies                       who knows the old one's key can do nothing with it
+/// old CA issues, new CA is also trusted    until every node trusts the new CA
+/// new CA issues, old CA is also trusted    until every node has a certificate from the new CA
+/// new CA issues                            the old CA's key is now useless
 /// ```
 final class CaRotation {
 
@@ -59,7 +60,7 @@ final class CaRotation {
         this.now = now;
     }
 
-    /// Has other nodes told which authorities this one knows.
+    /// Registers the handler that reports this node's trusted CAs to other nodes.
     static void serve(PeerCalls calls, NodeKeyManager keys) {
         calls.serve(
                 CallKind.AUTHORITIES,
@@ -83,9 +84,10 @@ final class CaRotation {
         return all;
     }
 
-    /// Returns when it is done; blocks.
+    /// Runs the rotation and blocks until it is complete.
     ///
-    /// @throws IOException with a sentence for people: a node is away, or did not follow
+    /// @throws IOException with a user-facing message if a node is unreachable or did not complete
+    ///     a step
     void run() throws IOException, InterruptedException {
         try {
             ClusterMembers members = machine.members();
@@ -147,7 +149,7 @@ final class CaRotation {
     }
 
     private interface Condition {
-        /// @param trusted as [NodeKeyManager#trustedCas] says it
+        /// @param trusted a node's [NodeKeyManager#trustedCas]
         boolean test(List<String> trusted);
     }
 
@@ -182,7 +184,7 @@ final class CaRotation {
         }
     }
 
-    /// Runs the change on another thread.
+    /// Runs the rotation on `executor`.
     CompletableFuture<Void> runOn(Executor executor) {
         return CompletableFuture.runAsync(
                 () -> {

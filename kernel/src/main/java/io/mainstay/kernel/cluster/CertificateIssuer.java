@@ -29,13 +29,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 
-/// Writes certificates. The one class that knows the library for it, which is loaded when the first one is written.
+/// Builds and signs X.509 certificates. Only this class uses Bouncy Castle, so the library is not
+/// loaded until the first certificate is issued.
 final class CertificateIssuer {
 
     private static final String SIGNATURE = "SHA256withECDSA";
     private static final Duration CA_VALIDITY = Duration.ofDays(30 * 365);
 
-    /// A certificate is good a little before it was made: clocks differ.
+    /// Certificates are backdated by this much to tolerate clock skew.
     private static final Duration BACKDATE = Duration.ofDays(1);
 
     private static final int SERIAL_BYTES = 15;
@@ -56,8 +57,8 @@ final class CertificateIssuer {
         return sign(builder, keys.getPrivate());
     }
 
-    /// @param uri its alternative name
-    /// @param displayName for people who look at it
+    /// @param uri the subject alternative name
+    /// @param displayName the human-readable common name
     static X509Certificate issueNodeCertificate(
             ClusterCa ca, PublicKey key, String uri, String displayName, Instant now, Instant notAfter)
             throws GeneralSecurityException {

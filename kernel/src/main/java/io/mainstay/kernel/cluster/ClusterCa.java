@@ -19,23 +19,24 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 
-/// Certifies the nodes of a cluster. It lies in `meta`, so each node has it and renews its own certificate.
+/// The CA that issues the certificates of a cluster's nodes. It is stored in `meta`, so each node
+/// has it and renews its own certificate.
 public record ClusterCa(X509Certificate certificate, PrivateKey key) {
 
-    /// Of a node's certificate.
+    /// The validity period of a node certificate.
     private static final Duration NODE_VALIDITY = Duration.ofDays(90);
 
-    /// What is left of a certificate when it is renewed.
+    /// The remaining validity at which a node certificate is renewed.
     private static final Duration RENEW_BEFORE_EXPIRY = Duration.ofDays(30);
 
-    /// What is left of the authority's own certificate when it is replaced.
+    /// The remaining validity of the CA certificate at which the CA is rotated.
     private static final Duration ROTATE_BEFORE_EXPIRY = Duration.ofDays(365);
 
     private static final String CURVE = "secp256r1";
 
-    /// A new one.
+    /// Creates a CA with a new key pair.
     ///
-    /// @param cluster its id
+    /// @param cluster the cluster id
     public static ClusterCa create(String cluster, Instant now) throws GeneralSecurityException {
         KeyPair pair = generateKeyPair();
         return new ClusterCa(CertificateIssuer.issueCaCertificate(cluster, pair, now), pair.getPrivate());
@@ -47,7 +48,7 @@ public record ClusterCa(X509Certificate certificate, PrivateKey key) {
         return generator.generateKeyPair();
     }
 
-    /// A new key and a certificate for a node.
+    /// Issues a new private key and certificate for a node.
     public PeerKeys issueKeys(String cluster, int node, Instant now) throws GeneralSecurityException {
         KeyPair pair = generateKeyPair();
         return new PeerKeys(
@@ -60,17 +61,18 @@ public record ClusterCa(X509Certificate certificate, PrivateKey key) {
                 this, publicKey, PeerKeys.nameOf(cluster, node), "node " + node, now, now.plus(NODE_VALIDITY));
     }
 
-    /// Whether a node should replace its keys.
+    /// Whether a node should renew its keys.
     public static boolean needsRenewal(PeerKeys keys, Instant now) {
         return keys.certificate().getNotAfter().toInstant().isBefore(now.plus(RENEW_BEFORE_EXPIRY));
     }
 
-    /// What an invitation says, so that who joins knows the cluster.
+    /// Returns the fingerprint that a join token carries, by which a joining node authenticates the
+    /// cluster.
     public byte[] fingerprint() throws GeneralSecurityException {
         return JoinClient.fingerprint(certificate);
     }
 
-    /// A short name by which nodes tell authorities apart.
+    /// Returns the hex fingerprint by which nodes identify a CA.
     static String fingerprintHex(X509Certificate ca) {
         try {
             return HexFormat.of().formatHex(JoinClient.fingerprint(ca));
@@ -79,12 +81,12 @@ public record ClusterCa(X509Certificate certificate, PrivateKey key) {
         }
     }
 
-    /// Whether the cluster should have another one.
+    /// Whether the CA is close enough to expiry to be rotated.
     static boolean needsRotation(X509Certificate ca, Instant now) {
         return ca.getNotAfter().toInstant().isBefore(now.plus(ROTATE_BEFORE_EXPIRY));
     }
 
-    /// For `meta`.
+    /// Encodes the certificate and the private key for storage in `meta`.
     public byte[] encode() throws GeneralSecurityException {
         ByteBuffer out =
                 new FieldWriter(1_000)
@@ -96,7 +98,7 @@ public record ClusterCa(X509Certificate certificate, PrivateKey key) {
         return bytes;
     }
 
-    /// What [#encode] wrote.
+    /// Decodes the output of [#encode].
     public static ClusterCa decode(byte[] encoded) throws GeneralSecurityException {
         FieldReader in = new FieldReader(ByteBuffer.wrap(encoded));
         X509Certificate certificate = PeerKeys.certificate(in.bytes());

@@ -11,40 +11,41 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
 
-/// What a data directory says of its cluster while no node runs on it.
+/// Reads and changes the cluster state in a data directory while no node runs on it.
 public final class ClusterDirectory {
 
-    /// A file of a directory that belongs to no cluster any more.
+    /// The marker file of a data directory whose node was removed from its cluster.
     public static final String REMOVED = "removed";
 
-    /// A file of a directory whose node went on alone.
+    /// The marker file of a data directory that was recovered as a single-node cluster.
     private static final String RECOVERED = "recovered";
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     private ClusterDirectory() {}
 
-    /// Where a node goes on alone that was in a cluster: nothing is left of what it knew of the others, but where it is reached.
+    /// Prepares a former member to continue alone. Deletes its keys and all it stored about its
+    /// peers, and keeps its own address.
     public static void detachFromCluster(Disk disk) throws IOException {
         new PeerAddressBook(PeerAddressBook.read(disk).own(), Map.of()).write(disk);
         PeerKeys.delete(disk);
         CaFile.delete(disk);
-        // The line with which it once joined stays a plain start.
+        // With this marker, the original `--join` command line still just starts the node.
         disk.open(RECOVERED, true).close();
         disk.syncDirectory("");
     }
 
-    /// Where the other nodes were, as the data directory knows it: `host:port` by node id.
+    /// Returns the stored addresses of the other nodes: `host:port` by node id.
     public static Map<Integer, String> peerAddresses(Disk disk) throws IOException {
         return PeerAddressBook.read(disk).others();
     }
 
-    /// The names of all nodes by id, as far as the directory knows them.
+    /// Returns the stored names of all nodes, by id.
     public static Map<Integer, String> names(Disk disk) throws IOException {
         return PeerAddressBook.read(disk).names();
     }
 
-    /// Whether somebody listens at `host:port`.
+    /// Whether a process accepts connections at `host:port`.
     public static boolean isListening(String address) {
         InetSocketAddress unresolved = PeerAddressBook.parseAddress(address);
         try (Socket socket = new Socket()) {
@@ -57,18 +58,20 @@ public final class ClusterDirectory {
         }
     }
 
-    /// Whether the data directory founded a cluster that another one cannot take it out of by `--join`.
+    /// Whether the data directory bootstrapped its own cluster, and therefore cannot `--join`
+    /// another one.
     public static boolean hasOwnCluster(Platform platform) throws IOException {
         return Boolean.TRUE.equals(RaftGroups.hasBootstrapped(platform))
                 && !platform.disk().exists(RECOVERED);
     }
 
-    /// Whether the data directory is that of a node which was taken out of its cluster: no node starts on it.
+    /// Whether the directory's node was removed from its cluster. No node starts on such a
+    /// directory.
     public static boolean wasRemoved(Disk disk) throws IOException {
         return disk.exists(REMOVED);
     }
 
-    /// From here on no node starts on the directory.
+    /// Marks the directory as removed, so that no node starts on it.
     public static void markRemoved(Disk disk) throws IOException {
         try (Disk.File file = disk.open(REMOVED, true)) {
             file.sync();
@@ -76,7 +79,7 @@ public final class ClusterDirectory {
         disk.syncDirectory("");
     }
 
-    /// The reverse of [#markRemoved].
+    /// Undoes [#markRemoved].
     public static void clearRemoved(Disk disk) throws IOException {
         disk.delete(REMOVED);
         disk.syncDirectory("");

@@ -17,8 +17,8 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.TreeMap;
 
-/// How an empty data directory becomes a member of a cluster: one question to any node of it. The same command line again finds a directory that is one, or goes on
-/// where it was.
+/// Joins a node with an empty data directory to a cluster, with one request to any member.
+/// Repeating the command line starts a node that has joined, and resumes an unfinished join.
 final class ClusterJoiner {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -28,13 +28,13 @@ final class ClusterJoiner {
 
     private ClusterJoiner() {}
 
-    /// Asks to be let in and writes down what was answered.
+    /// Sends the join request, and stores the keys and addresses from the response.
     ///
-    /// @param own where the others are to reach this node
-    /// @param base what the node is configured with
-    /// @param replicas whether it wants copies of what queues hold
-    /// @return with what its groups are opened
-    /// @throws IOException with a sentence for people
+    /// @param own the address at which other nodes reach this one
+    /// @param base the node's configuration
+    /// @param replicas whether the node wants to host replicas of data groups
+    /// @return the configuration with which to open the raft groups
+    /// @throws IOException with a user-facing message
     static RaftGroupsConfig join(
             Platform platform,
             JoinTarget to,
@@ -73,7 +73,8 @@ final class ClusterJoiner {
         }
     }
 
-    /// Asks again if the connection ended before the answer: a cluster that is busy, or elects a leader, takes its time.
+    /// Retries if the connection closes before the response arrives. A busy cluster, or one that is
+    /// electing a leader, may be slow.
     private static ByteBuffer sendWithRetries(String address, byte[] fingerprint, ByteBuffer request)
             throws IOException {
         for (int attempt = 1; ; attempt++) {
@@ -90,12 +91,13 @@ final class ClusterJoiner {
         }
     }
 
-    /// Whether the directory began to join.
+    /// Whether a join was started on this data directory.
     static boolean isPending(Platform platform) throws IOException {
         return platform.disk().exists(ID_FILE);
     }
 
-    /// Stays the same when the answer is lost, so that an invitation is used once.
+    /// Returns the directory id. It is stored, so that a retry after a lost response can use the
+    /// same single-use token.
     private static String directoryId(Platform platform) throws IOException {
         Disk disk = platform.disk();
         if (disk.exists(ID_FILE)) {

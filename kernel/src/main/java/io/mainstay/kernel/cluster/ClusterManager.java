@@ -34,16 +34,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
-/// This node among the others. A node that was never joined has a link that nobody calls and nobody is called on; [#invite] changes that while it runs.
+/// Manages this node's membership in its cluster and its connections to the other nodes.
+///
+/// A standalone node has a link with no peers and no listener. [#invite] opens the peer port at run
+/// time.
 ///
 /// ```
-/// open → (joins, if it is told to) → the groups are opened with the link → begin → started
+/// open → join (if configured) → the raft groups are opened with the link → connect → onStarted
 /// ```
 public final class ClusterManager implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterManager.class);
 
-    /// Of an invitation.
+    /// The lifetime of a join token.
     public static final Duration TOKEN_TTL = Duration.ofHours(1);
 
     private static final Duration REMOVE_TIMEOUT = Duration.ofSeconds(30);
@@ -84,11 +87,11 @@ public final class ClusterManager implements AutoCloseable {
         link.joinCalls().serve(CallKind.CLUSTER, (anonymous, request) -> bootstrapEndpoint.onRequest(request));
     }
 
-    /// Reads what the data directory knows of the cluster.
+    /// Loads the cluster state that is stored in the data directory.
     ///
-    /// @param name of the node, as its people named it
-    /// @param release that runs, as users know it
-    /// @param peersEnabled whether it may have others
+    /// @param name the node name that the operator configured
+    /// @param release the user-visible version of this program
+    /// @param peersEnabled whether other nodes may be invited
     public static ClusterManager open(Platform platform, String name, String release, boolean peersEnabled)
             throws IOException {
         ClusterManager cluster =
@@ -97,17 +100,20 @@ public final class ClusterManager implements AutoCloseable {
         return cluster;
     }
 
-    /// How the groups of this data directory are opened. An empty one becomes a member of the
-    /// cluster at `to`, which is asked once; a node that is a member already just starts, so the
-    /// same command line is good for both.
+    /// Joins a cluster if necessary, and returns the configuration with which to open the raft
+    /// groups.
     ///
-    /// @param to null: the node founds its own cluster, or goes on with what it is
-    /// @param seeds with whom an empty directory is to be in one cluster if `to` is null; who is in
-    ///     a cluster lets them in. Waits for them
-    /// @param own where the others are to reach this node, see [#ownAddress]
-    /// @param base what the node is configured with
-    /// @param replicas whether it gets copies of what queues hold
-    /// @throws IOException with a sentence for people
+    /// A node with an empty data directory sends one join request to `to`. A node that is already a
+    /// member just starts, so the same command line works in both cases.
+    ///
+    /// @param to the member to join through; if null, the node bootstraps its own cluster or stays
+    ///     in its current one
+    /// @param seeds the seed nodes with which an empty node forms a cluster if `to` is null; blocks
+    ///     until they respond. A node that is already a member lets them join
+    /// @param own the address at which other nodes reach this one, see [#address]
+    /// @param base the node's configuration
+    /// @param replicas whether the node hosts replicas of data groups
+    /// @throws IOException with a user-facing message
     public RaftGroupsConfig join(
             @Nullable JoinTarget to,
             @Nullable SeedNodes seeds,
@@ -144,7 +150,7 @@ public final class ClusterManager implements AutoCloseable {
         return base;
     }
 
-    /// Finds the cluster of the others, or founds it.
+    /// Joins the cluster of the seed nodes, or bootstraps it.
     private synchronized RaftGroupsConfig discoverOrBootstrap(
             SeedNodes seeds, RaftGroupsConfig base, boolean replicas) throws IOException {
         keys.ensureTemporaryKeys();
@@ -161,7 +167,7 @@ public final class ClusterManager implements AutoCloseable {
         return base;
     }
 
-    /// Its people may have given the node another address.
+    /// Stores the new address if the operator has changed it.
     private void updateOwnAddress(AdvertisedPeerAddress wanted) throws IOException {
         if (addressBook.own().isEmpty() && seedNodes == null || wanted.host().isEmpty()) {
             return;
@@ -182,78 +188,80 @@ public final class ClusterManager implements AutoCloseable {
         return joined;
     }
 
-    /// Says what fails together with this node, before it is [#onStarted].
+    /// Sets this node's failure zone. Call before [#onStarted].
     public void setZone(String name) {
         zone = name;
     }
 
-    /// For [RaftGroups#open].
+    /// Returns the link to pass to [RaftGroups#open].
     public TcpPeerLink link() {
         return link;
     }
 
-    /// For `meta`.
+    /// Returns the membership state machine, which runs in `meta`.
     public MembersMachine machine() {
         return machine;
     }
 
-    /// Completes with a sentence for people when this node was taken out of its cluster: it must end then, and does not start again.
+    /// Returns a future that completes with a user-facing message when this node is removed from
+    /// its cluster. The node must then stop, and cannot be restarted.
     public CompletableFuture<String> removed() {
         return removed;
     }
 
-    /// Other nodes that do not answer, in words; empty if there are none.
+    /// Lists the unreachable nodes for a message. Empty if there are none.
     public synchronized String describeUnreachable() {
         return addressBook.describe(node -> !link.isConnected(node));
     }
 
-    /// When this node's certificate for the others ends, which renews itself before; null while it has none.
+    /// Returns when this node's peer certificate expires, or null if it has none. The certificate
+    /// is renewed automatically before then.
     public @Nullable Instant certificateExpiry() {
         return keys.certificateExpiry();
     }
 
-    /// Calls to other nodes, and those that they make here.
+    /// Returns the interface for calling other nodes and serving their calls.
     public PeerCalls calls() {
         return link.calls();
     }
 
-    /// Who belongs to the cluster, as this node knows it; nobody while it was always alone.
+    /// Returns this node's view of the members. Empty if the node has always been standalone.
     public ClusterMembers members() {
         return machine.members();
     }
 
-    /// What people call a node; its number if they gave it no name.
+    /// Returns a node's configured name, or its id if it has none.
     public String nameOf(int node) {
         ClusterMember member = machine.members().byNode().get(node);
         return member == null || member.name().isEmpty() ? "" + node : member.name();
     }
 
-    /// Returns how logs and messages refer to a node.
+    /// Returns the name of a node for logs and messages.
     public String displayName(int node) {
         return link.displayName(node);
     }
 
-    /// Says which nodes are given raft groups to lead. Call before [#onStarted].
+    /// Sets the policy that decides which nodes may lead raft groups. Call before [#onStarted].
     public synchronized void setLeaderFitness(LeaderFitness byNode) {
         fitness = byNode;
     }
 
-    /// Whether at most `max` of the members that may have copies of queues have a number up to that
-    /// of this node, which may, too.
+    /// Whether this node is among the first `max` of the [VoterPlan#dataNodeCandidates].
     public boolean isAmongFirstDataNodes(int max) {
         int self = Check.present(groups, "raft groups are not open").nodeId();
         int rank = VoterPlan.dataNodeCandidates(machine.members().byNode().values()).indexOf(self);
         return machine.members().byNode().isEmpty() || rank >= 0 && rank < max;
     }
 
-    /// Whether a node can be asked, as far as is known.
+    /// Whether a node is reachable, as far as this node knows.
     public boolean isReachable(int node) {
         return link.isConnected(node);
     }
 
-    /// The groups are open and not yet started: connections to the others are made from here on.
+    /// Starts connecting to the other nodes. Called when the raft groups are open but not yet
+    /// started.
     ///
-    /// @throws IOException if the port for other nodes is taken
+    /// @throws IOException if the peer port is in use
     public synchronized void connect(RaftGroups opened) throws IOException {
         groups = opened;
         link.setNodeNames(addressBook.names());
@@ -274,8 +282,8 @@ public final class ClusterManager implements AutoCloseable {
             reconciler = voterReconciler;
         }
         membershipCheck.tick(known.others());
-        // Also before the groups are served: nobody hears a node whose certificate ended while it
-        // was away.
+        // Renew even before the raft groups are served: peers reject a node whose certificate
+        // expired while it was down.
         keys.renew(machine.members(), opened);
         if (reconciler != null) {
             reconciler.reconcile();
@@ -284,7 +292,8 @@ public final class ClusterManager implements AutoCloseable {
         }
     }
 
-    /// Binds to the address itself if that is loopback, else to all: only who has a certificate of the cluster is heard.
+    /// Binds to the address if it is loopback, otherwise to all interfaces. Peers must present a
+    /// certificate of the cluster.
     private synchronized void listen(String own) throws IOException {
         InetSocketAddress wanted = PeerAddressBook.parseAddress(own);
         InetAddress address = InetAddress.getByName(wanted.getHostString());
@@ -299,10 +308,10 @@ public final class ClusterManager implements AutoCloseable {
         }
     }
 
-    /// The groups are served. Tells the cluster where this node is, and looks after the voters of
-    /// the groups that are led here.
+    /// Publishes this node's addresses to the cluster, and starts reconciling the voters of the
+    /// groups that it leads. Called once the raft groups are served.
     ///
-    /// @param listeners where clients are served, `host:port` by the head's name
+    /// @param listeners the client listeners: `host:port` by protocol name
     public synchronized void onStarted(Map<String, String> listeners) {
         RaftGroups opened = Check.present(groups, "raft groups are not open");
         clients = new TreeMap<>(listeners);
@@ -324,7 +333,7 @@ public final class ClusterManager implements AutoCloseable {
         }
     }
 
-    /// Who shares the secret of this node can join from here on. Tried each second until it succeeds.
+    /// Lets nodes that know the shared secret join. Retried every second until it succeeds.
     private void enableSeedJoins(RaftGroups opened) {
         if (seedNodes == null || seedJoinsEnabled.getAndSet(true)) {
             return;
@@ -342,7 +351,7 @@ public final class ClusterManager implements AutoCloseable {
                         });
     }
 
-    /// What takes too long for the threads that tell of changes.
+    /// Runs a task that is too slow for the threads that deliver change notifications.
     private void runAsync(Runnable task) {
         platform.threads().startVirtual("mainstay-cluster-work", task);
     }
@@ -368,20 +377,20 @@ public final class ClusterManager implements AutoCloseable {
                                         io.mainstay.kernel.group.FormatLevel.NEWEST)));
     }
 
-    /// Apply thread: somebody came, went or moved.
+    /// Called on the apply thread when a member was added, removed or changed its address.
     private void onMembersChanged() {
         RaftGroups opened = groups;
         ClusterMembers now = machine.members();
         if (opened == null || now.byNode().isEmpty()) {
             return;
         }
-        // Files and connections are nothing for the apply thread.
+        // File and network I/O must not run on the apply thread.
         link.setNodeNames(now.names());
         runAsync(this::saveAddressBook);
     }
 
     private synchronized void saveAddressBook() {
-        // Read here: tasks that were started in order may get the lock in another one.
+        // Read under the lock: tasks may acquire it in a different order than they were started in.
         ClusterMembers now = machine.members();
         Map<Integer, String> others = new TreeMap<>();
         now.byNode().forEach((id, member) -> others.put(id, member.address()));
@@ -399,10 +408,11 @@ public final class ClusterManager implements AutoCloseable {
         }
     }
 
-    /// Opens the port for other nodes, if it is not open yet, and lets one more node in.
+    /// Creates a join token for one more node, and opens the peer port if necessary.
     ///
-    /// @param own `host:port` at which the next node reaches this one. A node that has others goes on where they reach it, whatever this says; empty will do then
-    /// @return the token for the next node; a failure has a sentence for people
+    /// @param own the `host:port` at which the new node reaches this one. Ignored, and may be
+    ///     empty, if this node already has peers
+    /// @return the join token; a failure carries a user-facing message
     public CompletableFuture<String> invite(String own) {
         if (!peersEnabled) {
             return CompletableFuture.failedFuture(
@@ -425,7 +435,8 @@ public final class ClusterManager implements AutoCloseable {
         }
     }
 
-    /// `host:port` where other nodes reach this one; empty if none ever did.
+    /// Returns the `host:port` at which other nodes reach this one. Empty if it has always been
+    /// standalone.
     public synchronized String address() {
         return addressBook.own();
     }
@@ -434,7 +445,8 @@ public final class ClusterManager implements AutoCloseable {
         return requireSuccess(commands().submit(new MemberCommand.Invite(JoinToken.hash(secret), expiryMs)));
     }
 
-    /// Where this node is from now on: others that know it would lose it if it moved.
+    /// Returns this node's address. It changes to `own` only while there are no peers, which would
+    /// lose contact otherwise.
     private synchronized String prepareOwnAddress(String own) throws IOException {
         if (own.isEmpty() && addressBook.own().isEmpty()) {
             throw new IOException(
@@ -448,7 +460,7 @@ public final class ClusterManager implements AutoCloseable {
         return addressBook.own();
     }
 
-    /// What certifies the nodes: made with the first invitation of a cluster.
+    /// Returns the cluster CA, which is created with the first invitation.
     private CompletableFuture<ClusterCa> ensureCa(RaftGroups opened) {
         byte[] known = machine.members().authority();
         CompletableFuture<?> caStored;
@@ -485,7 +497,7 @@ public final class ClusterManager implements AutoCloseable {
                 this::runAsync);
     }
 
-    /// Fails with the sentence of a refusal.
+    /// Turns a rejection into a failed future that carries its reason.
     private static CompletableFuture<ClusterMember> requireSuccess(CompletableFuture<MemberOutcome> outcome) {
         return outcome.thenCompose(
                 result ->
@@ -497,33 +509,37 @@ public final class ClusterManager implements AutoCloseable {
                         });
     }
 
-    /// A node is a member no more.
+    /// Removes a node from the cluster.
     public CompletableFuture<ClusterMember> remove(int node) {
         return requireSuccess(commands().submit(new MemberCommand.Leave(node)));
     }
 
-    /// Has a node lead nothing, or lead again, until it starts anew. Others take over what they can.
+    /// Drains or undrains a node. A drained node leads no raft group that another node can take
+    /// over, until it restarts.
     ///
-    /// @return the member as it is from here on; a failure has a sentence for people
+    /// @return the updated member; a failure carries a user-facing message
     public CompletableFuture<ClusterMember> drain(int node, boolean drained) {
         return updateMember(node, member -> member.withDrained(drained));
     }
 
-    /// Has others take the place of a node: it leads nothing, and keeps its votes and copies until
-    /// they have them. See [ClusterMember#requiredRemainingNodes].
+    /// Starts replacing a node. It leads nothing, and keeps its votes and replicas until other
+    /// nodes have taken them over. See [ClusterMember#requiredRemainingNodes].
     ///
-    /// @param others how many nodes must stay before it goes; 0: it stays itself
-    /// @param losingData whether it may go though something is nowhere else
+    /// @param others the number of nodes that must remain before it leaves; 0 cancels the
+    ///     replacement
+    /// @param losingData whether it may leave although it holds the only replica of some data
     public CompletableFuture<ClusterMember> replace(int node, int others, boolean losingData) {
         return updateMember(node, member -> member.withLeaving(others, losingData));
     }
 
-    /// Has a node lead these raft groups while it can, and no others that somebody else is asked to lead.
+    /// Makes a node the preferred leader of exactly these raft groups. It leads them whenever it
+    /// can.
     public CompletableFuture<ClusterMember> setPreferredLeader(int node, Set<Integer> raftGroups) {
         return updateMember(node, member -> member.withPreferredLeaderGroups(raftGroups));
     }
 
-    /// Says whether a node is to have copies of queues. Those that have them keep them until others do.
+    /// Sets whether a node should host data replicas. A node keeps its replicas until other nodes
+    /// have taken them over.
     public CompletableFuture<ClusterMember> setReplicaPreference(int node, ClusterMember.ReplicaPreference preference) {
         return updateMember(node, member -> member.with(preference));
     }
@@ -535,14 +551,16 @@ public final class ClusterManager implements AutoCloseable {
                 : requireSuccess(commands().submit(new MemberCommand.Started(to.apply(member))));
     }
 
-    /// Gives all nodes certificates of a new authority, while they talk to each other. A failure has a sentence for people; the same again goes on where it ended.
+    /// Rotates the CA and reissues all node certificates while the nodes stay connected. A failure
+    /// carries a user-facing message, and a retry resumes the rotation.
     public CompletableFuture<Void> rotateCa() {
         RaftGroups opened = Check.present(groups, "raft groups are not open");
         return new CaRotation(opened, machine, commands(), link.calls(), keys::now)
                 .runOn(this::runAsync);
     }
 
-    /// Decades after it was founded a cluster needs another authority. The leader of `meta` makes it.
+    /// Rotates the CA before it expires, decades after bootstrap. Only the leader of `meta` does
+    /// this.
     private void rotateCaIfExpiring(RaftGroups opened) {
         if (opened.meta().status().role() == RaftGroup.Role.LEADER
                 && keys.isCaExpiring()
@@ -560,9 +578,10 @@ public final class ClusterManager implements AutoCloseable {
         }
     }
 
-    /// Takes all others out, who belong to the cluster that this node was in before: should they come back they are told so. Returns when it is done.
+    /// Removes all other members, which belong to this node's previous cluster. If they return,
+    /// they learn of their removal. Blocks until done.
     ///
-    /// @throws IOException with a sentence for people
+    /// @throws IOException with a user-facing message
     public void removeAllOthers() throws IOException {
         int self = Check.present(groups, "raft groups are not open").nodeId();
         try {

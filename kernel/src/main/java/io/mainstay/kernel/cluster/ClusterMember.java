@@ -16,13 +16,14 @@ import java.util.stream.Collectors;
 
 /// A node of the cluster. Immutable.
 ///
-/// @param node its raft id, 1 and up, never given to another node; 0 while it has none
-/// @param name as its people named it (`node.id`)
-/// @param directory id of its data directory: an emptied one is another member
-/// @param address `host:port` at which the other nodes reach it
-/// @param clients see [#listeners]
-/// @param zone what fails together with it; empty if nobody said
-/// @param release that it runs, as users know it
+/// @param node the raft id, from 1 up and never reused; 0 until one is assigned
+/// @param name the name that the operator configured (`node.id`)
+/// @param directory the id of the data directory; a node with an emptied directory is a different
+///     member
+/// @param address the `host:port` at which the other nodes reach it
+/// @param clients the [#listeners], plus the operator flags defined below
+/// @param zone the failure zone; empty if none is configured
+/// @param release the user-visible version that it runs
 /// @param level the highest format level that it reads
 public record ClusterMember(
         int node,
@@ -34,40 +35,41 @@ public record ClusterMember(
         String release,
         int level) {
 
-    /// Of all texts of a member together, in UTF-8.
+    /// The max total size of a member's strings, in UTF-8 bytes.
     public static final int MAX_BYTES = 8 << 10;
 
     public ClusterMember {
         clients = java.util.Collections.unmodifiableSortedMap(new TreeMap<>(clients));
     }
 
-    /// Among the names of heads, where earlier releases read it and pass it on: the node is to lead nothing. A start ends that.
+    /// The key in `clients` that marks a node as drained until it restarts. Flags are stored among
+    /// the listeners because earlier releases read and preserve that map.
     private static final String DRAINED_KEY = "drained";
 
-    /// As the value of that one: the node goes when this many others are there, and a start does
-    /// not change it. See [#requiredRemainingNodes].
+    /// The prefix of the [#DRAINED_KEY] value of a leaving node, followed by
+    /// [#requiredRemainingNodes]. This flag survives a restart.
     private static final String LEAVING_PREFIX = "leaving ";
 
-    /// Behind the number: what only this node has may be lost.
+    /// Follows that number if data that only this node holds may be lost.
     private static final String LOSING_SUFFIX = " losing";
 
-    /// Likewise: ids of the raft groups that the node is to lead, with commas between them.
+    /// The key in `clients` for the comma-separated ids of the raft groups that the node should
+    /// lead.
     private static final String LEADS_KEY = "leads";
 
-    /// Likewise: [ReplicaPreference], in lower case.
+    /// The key in `clients` for the [ReplicaPreference], in lower case.
     private static final String REPLICAS_KEY = "copies";
 
-    /// Whether people asked for copies of queues on a node.
+    /// The operator's choice of whether a node hosts data replicas.
     public enum ReplicaPreference {
-        /// Nobody did: the first nodes have them, or who takes the place of one.
+        /// No preference: the first nodes host them, or the nodes that replace those.
         AS_USUAL,
-        /// It takes them before others do when too few have them.
+        /// The node is preferred when too few nodes host them.
         WANTED,
-        /// Others are to have them.
+        /// Other nodes should host them.
         ELSEWHERE
     }
 
-    /// See [ReplicaPreference].
     public ReplicaPreference replicaPreference() {
         String stored = clients.getOrDefault(REPLICAS_KEY, "");
         return Arrays.stream(ReplicaPreference.values())
@@ -80,17 +82,19 @@ public record ClusterMember(
         return with(REPLICAS_KEY, preference == ReplicaPreference.AS_USUAL ? null : preference.name().toLowerCase(Locale.ROOT));
     }
 
-    /// Whether it is to lead nothing, since it will be stopped or replaced.
+    /// Whether the node should lead nothing, because it will be stopped or replaced.
     public boolean isDrained() {
         return clients.containsKey(DRAINED_KEY);
     }
 
-    /// Whether others are to take its place: it keeps its votes and copies until they have them.
+    /// Whether the node is being replaced. It keeps its votes and replicas until other nodes have
+    /// taken them over.
     public boolean isLeaving() {
         return clients.getOrDefault(DRAINED_KEY, "").startsWith(LEAVING_PREFIX);
     }
 
-    /// How many nodes that stay it takes for a [leaving][#isLeaving] one to go; 0 for others.
+    /// Returns how many nodes must remain before a [leaving][#isLeaving] node can be removed; 0 if
+    /// it is not leaving.
     public int requiredRemainingNodes() {
         String stored = clients.getOrDefault(DRAINED_KEY, "");
         return isLeaving()
@@ -98,12 +102,13 @@ public record ClusterMember(
                 : 0;
     }
 
-    /// Whether a leaving node may go though something is nowhere else.
+    /// Whether a leaving node may be removed although it holds the only replica of some data.
     public boolean allowsDataLoss() {
         return isLeaving() && clients.getOrDefault(DRAINED_KEY, "").endsWith(LOSING_SUFFIX);
     }
 
-    /// Raft groups that it is to lead, as people asked for it; none where each group's turn decides.
+    /// Returns the raft groups that the operator assigned to this node to lead. Empty if leaders
+    /// are assigned round-robin.
     public Set<Integer> preferredLeaderGroups() {
         String ids = clients.getOrDefault(LEADS_KEY, "");
         return ids.isEmpty()
@@ -113,7 +118,7 @@ public record ClusterMember(
                         .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// Where its heads listen for clients, and nothing else.
+    /// Returns the addresses of the client listeners, without the flags.
     public SortedMap<String, String> listeners() {
         TreeMap<String, String> listeners = new TreeMap<>(clients);
         listeners.remove(DRAINED_KEY);
@@ -122,12 +127,12 @@ public record ClusterMember(
         return listeners;
     }
 
-    /// One that leaves stays drained.
+    /// Sets or clears the drained flag. A leaving node stays drained.
     ClusterMember withDrained(boolean drained) {
         return isLeaving() ? this : with(DRAINED_KEY, drained ? "" : null);
     }
 
-    /// @param others see [#requiredRemainingNodes]; 0: it stays
+    /// @param others see [#requiredRemainingNodes]; 0 cancels the replacement
     public ClusterMember withLeaving(int others, boolean losingData) {
         return with(DRAINED_KEY, others == 0 ? null : LEAVING_PREFIX + others + (losingData ? LOSING_SUFFIX : ""));
     }
@@ -152,7 +157,7 @@ public record ClusterMember(
         return new ClusterMember(node, name, directory, address, all, zone, release, level);
     }
 
-    /// Where clients are served after a start, with what outlives one.
+    /// Returns the new listeners, plus the flags that survive a restart.
     SortedMap<String, String> clientsAfterRestart(SortedMap<String, String> listeners) {
         TreeMap<String, String> all = new TreeMap<>(listeners);
         for (String key : List.of(DRAINED_KEY, LEADS_KEY, REPLICAS_KEY)) {
@@ -164,7 +169,7 @@ public record ClusterMember(
         return all;
     }
 
-    /// The same with the id that the cluster gave it.
+    /// Returns a copy with the id that the cluster assigned.
     ClusterMember withId(int id) {
         return new ClusterMember(id, name, directory, address, clients, zone, release, level);
     }

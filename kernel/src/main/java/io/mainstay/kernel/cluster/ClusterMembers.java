@@ -10,14 +10,16 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The nodes of the cluster, and who may become one. Immutable.
+/// The members of the cluster and the open invitations. Immutable.
 ///
-/// @param byNode by raft id
-/// @param invitations by the hash of the token
-/// @param former data directories of members that have left, by raft id: voter sets still name them
-/// @param lastNode the highest id that was ever given
-/// @param authority see [MemberCommand.InitCa]; null until somebody is invited
-/// @param otherAuthority see [MemberCommand.RotateCa]; null most of the time
+/// @param byNode the members by raft id
+/// @param invitations the invitations by token hash
+/// @param former the data directory ids of removed members, by raft id, since voter sets still
+///     refer to them
+/// @param lastNode the highest raft id ever assigned
+/// @param authority the encoded CA, see [MemberCommand.InitCa]; null until the first invitation
+/// @param otherAuthority the second trusted CA, see [MemberCommand.RotateCa]; null except during a
+///     rotation
 public record ClusterMembers(
         SortedMap<Integer, ClusterMember> byNode,
         SortedMap<String, Invitation> invitations,
@@ -26,8 +28,9 @@ public record ClusterMembers(
         byte @Nullable [] authority,
         byte @Nullable [] otherAuthority) {
 
-    /// @param endMs in the group's time
-    /// @param directory the data directory that joined with it; empty while nobody did. It may ask again: the answer may have been lost
+    /// @param endMs the expiry, in the raft group's time
+    /// @param directory the id of the data directory that joined with it; empty while unused. That
+    ///     node may retry, since the response may have been lost
     public record Invitation(long endMs, String directory) {}
 
     public static final ClusterMembers NONE =
@@ -39,7 +42,7 @@ public record ClusterMembers(
         former = Collections.unmodifiableSortedMap(new TreeMap<>(former));
     }
 
-    /// The member with that data directory, or null.
+    /// Returns the member with this data directory id, or null.
     public @Nullable ClusterMember findByDirectory(String directory) {
         for (ClusterMember member : byNode.values()) {
             if (member.directory().equals(directory)) {
@@ -104,7 +107,8 @@ public record ClusterMembers(
         out.number(former.size());
         former.forEach((node, directory) -> out.number(node).text(directory));
         if (otherAuthority != null) {
-            // Who does not look here does not know the level that it takes to get here.
+            // Releases that do not read this field do not support the format level that a CA
+            // rotation requires.
             out.bytesOrNull(otherAuthority);
         }
     }

@@ -3,7 +3,7 @@ package io.mainstay.kernel.cluster;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Why a node that is running should not lead raft groups.
+/// A reason why a running node should not lead raft groups.
 public enum Impairment {
     /// Its free disk space is below the watermark.
     DISK_LOW("disk-low", "low on disk"),
@@ -20,7 +20,7 @@ public enum Impairment {
         this.description = description;
     }
 
-    /// Its name in the admin API.
+    /// Returns the name used in the admin API.
     public String code() {
         return code;
     }

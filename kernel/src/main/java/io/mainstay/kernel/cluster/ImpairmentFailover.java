@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
-/// Moves the leadership of all raft groups off this node while it has an [Impairment]. That no
-/// other node hands one back is up to [VoterReconciler].
+/// Moves the leadership of all raft groups off this node while it has an [Impairment].
+/// [VoterReconciler] ensures that no other node transfers one back.
 ///
 /// It also rejects writes to a group once a majority of its voters is low on disk. Followers store
 /// whatever the leader sends, so they would otherwise use up the space that deletes need.
@@ -32,7 +32,7 @@ public final class ImpairmentFailover {
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// After so many transfers to a chosen successor have failed, the leader just resigns.
+    /// After this many failed transfers to a chosen successor, the leader just resigns.
     private static final int TRANSFER_ATTEMPTS = 3;
 
     private final RaftGroups groups;
@@ -162,7 +162,7 @@ public final class ImpairmentFailover {
         return eligible.get(group % eligible.size());
     }
 
-    /// Returns 0 for a healthy node, and more the less it should lead.
+    /// Returns 0 for a healthy node, and a higher value the less fit the node is to lead.
     static int severity(Set<Impairment> impairments) {
         if (impairments.contains(Impairment.DISK_LOW)) {
             return 2;

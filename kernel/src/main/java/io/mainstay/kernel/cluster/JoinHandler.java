@@ -24,12 +24,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/// Lets nodes in that have an invitation. Any member does it.
+/// Handles the join requests of nodes that have a join token or know the shared secret. Any member
+/// can do this.
 final class JoinHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(JoinHandler.class);
 
-    /// How long the invitation of somebody is good who is about to use it.
+    /// The lifetime of a token that is created and used in one step.
     private static final Duration INTERNAL_TOKEN_TTL = Duration.ofMinutes(1);
 
     private final RaftGroups groups;
@@ -39,8 +40,8 @@ final class JoinHandler {
     private final Executor executor;
     private final @Nullable SharedSecret secret;
 
-    /// @param executor makes keys, which takes too long for the threads that ask
-    /// @param secret lets in who knows it; null: there is none
+    /// @param executor generates keys, which is too slow for the calling threads
+    /// @param secret admits nodes that know it; null if none is configured
     JoinHandler(
             RaftGroups groups,
             MembersMachine machine,
@@ -56,7 +57,7 @@ final class JoinHandler {
         this.executor = executor;
     }
 
-    /// @return a [JoinResponse]; a failure carries a sentence for people
+    /// @return an encoded [JoinResponse]; a failure carries a user-facing message
     CompletionStage<ByteBuffer> onJoinRequest(ByteBuffer request) {
         JoinRequest join;
         try {
@@ -80,7 +81,8 @@ final class JoinHandler {
                         executor);
     }
 
-    /// Who knows the secret is invited and joins in one go. It takes the place of a member at the same address, whose directory is gone.
+    /// Invites and joins a node that knows the secret. It replaces any member at the same address,
+    /// whose data directory was lost.
     private CompletionStage<MemberOutcome> inviteAndJoin(ClusterMember member) {
         String token = JoinToken.hash(Secrets.bytes(JoinToken.SECRET_BYTES));
         long expiryMs = groups.meta().timeMs() + INTERNAL_TOKEN_TTL.toMillis();
@@ -112,16 +114,18 @@ final class JoinHandler {
         return CompletableFuture.allOf(removals.toArray(CompletableFuture[]::new));
     }
 
-    /// Three nodes have what queues hold. Further ones reach it there.
+    /// Returns how many data groups the new node hosts. Three nodes hold the data replicas; further
+    /// nodes access them remotely.
     private int dataGroupsToHost(ClusterMembers members, ClusterMember joined) {
         List<RaftGroup> queues = groups.hosted(GroupKind.QUEUES);
-        // Earlier newcomers count although they may not vote yet.
+        // Nodes that joined earlier count even if they are not voters yet.
         int rank = VoterPlan.dataNodeCandidates(members.byNode().values()).indexOf(joined.node());
         if (queues.isEmpty() || rank >= VoterPlan.REPLICAS) {
             return 0;
         }
         List<Integer> staying = VoterPlan.remainingNodes(members.byNode().values());
-        // Of all groups, since a change of voters that a new leader has not heard of is made again.
+        // Use the max over all groups, since a voter change that a new leader has not seen is
+        // redone.
         long replicas =
                 queues.stream()
                         .mapToLong(

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 
 /// A node's request to join a cluster. The response is a [JoinResponse].
 ///
-/// @param token the secret of an invitation
+/// @param token the secret of a [JoinToken]
 record JoinRequest(byte[] token, ClusterMember member) {
 
     ByteBuffer encode() {

@@ -11,12 +11,13 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What somebody needs who was let in.
+/// The response to an accepted [JoinRequest]: everything that the new node needs to start.
 ///
-/// @param node its raft id
-/// @param services groups of the kind `SERVICES` that there are
-/// @param queues groups of the kind `QUEUES` that the node gets replicas of, the first ones
-/// @param others where the members are, by node id
+/// @param node the new node's raft id
+/// @param services the number of `SERVICES` groups in the cluster
+/// @param queues the number of `QUEUES` groups, counted from the first, of which the node gets
+///     replicas
+/// @param others the addresses of the other members, by node id
 record JoinResponse(
         String cluster,
         int node,

@@ -1,7 +1,7 @@
 package io.mainstay.kernel.cluster;
 
-/// An invitation as a node is started with it.
+/// The member address and join token that a node is started with.
 ///
-/// @param address of any member, `host:port`
-/// @param token as [ClusterManager#invite] gave it
+/// @param address the `host:port` of any member
+/// @param token the result of [ClusterManager#invite]
 public record JoinTarget(String address, String token) {}

@@ -7,23 +7,23 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/// An invitation as people carry it from one machine to the next: by what the cluster is known, and a secret.
+/// The token that an operator copies to a new node: the cluster's CA fingerprint and a secret.
 ///
-/// @param fingerprint of the cluster's authority, 32 bytes
+/// @param fingerprint the CA fingerprint, 32 bytes
 /// @param secret 16 bytes
 record JoinToken(byte[] fingerprint, byte[] secret) {
 
     static final int SECRET_BYTES = 16;
     private static final int FINGERPRINT_BYTES = 32;
 
-    /// One word of letters, digits, `-` and `_`.
+    /// Returns the token as URL-safe Base64: letters, digits, `-` and `_`.
     String encode() {
         byte[] all = Arrays.copyOf(fingerprint, FINGERPRINT_BYTES + SECRET_BYTES);
         System.arraycopy(secret, 0, all, FINGERPRINT_BYTES, SECRET_BYTES);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(all);
     }
 
-    /// @throws IllegalArgumentException with a sentence for people
+    /// @throws IllegalArgumentException with a user-facing message
     static JoinToken parse(String text) {
         byte[] all;
         try {
@@ -40,7 +40,7 @@ record JoinToken(byte[] fingerprint, byte[] secret) {
                 Arrays.copyOfRange(all, FINGERPRINT_BYTES, all.length));
     }
 
-    /// What the log keeps of it: nobody can join with that.
+    /// Returns the hash that the log stores instead of the secret. It cannot be used to join.
     static String hash(byte[] secret) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(secret));

@@ -2,10 +2,10 @@ package io.mainstay.kernel.cluster;
 
 import java.util.Set;
 
-/// Whether nodes are fit to lead raft groups. Thread-safe.
+/// Reports whether nodes are fit to lead raft groups. Thread-safe.
 public interface LeaderFitness {
 
-    /// Every node is fit.
+    /// Considers every node fit.
     LeaderFitness ALL =
             new LeaderFitness() {
                 @Override
@@ -22,7 +22,7 @@ public interface LeaderFitness {
     /// Returns the impairments of any node; none if it does not respond.
     Set<Impairment> impairments(int node);
 
-    /// Whether a node serves clients. One that is starting votes long before that, and a group
-    /// that it led would stall until then.
+    /// Whether a node serves clients. A starting node votes long before that, and a group that it
+    /// led would stall until then.
     boolean hasStarted(ClusterMember member);
 }

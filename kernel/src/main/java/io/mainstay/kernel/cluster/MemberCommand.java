@@ -9,39 +9,42 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// What the log of `meta` says about the members of the cluster. A kind keeps its number and bytes for ever.
+/// A membership command in the log of `meta`. The number and encoding of a kind never change.
 public sealed interface MemberCommand {
 
     /// The [FormatLevel] of most kinds, see [#level].
     int LEVEL = FormatLevel.CLUSTERS;
 
-    /// One more node may join.
+    /// Allows one more node to join.
     ///
-    /// @param token its hash: who reads the log cannot join with it
-    /// @param endMs in the group's time
+    /// @param token the hash of the token, so that reading the log is not enough to join
+    /// @param endMs the expiry, in the raft group's time
     record Invite(String token, long endMs) implements MemberCommand {}
 
-    /// A node joins with an invitation, which is used up. The same data directory gets the same answer with it again.
+    /// Adds a node and uses up its invitation. Repeating it for the same data directory gives the
+    /// same result.
     record Join(String token, ClusterMember member) implements MemberCommand {}
 
-    /// A member starts: it may have other addresses, or another release. The first member of a cluster comes in like this, too.
+    /// Updates a member, whose addresses or release may have changed with a restart. Also adds the
+    /// first member of a cluster.
     record Started(ClusterMember member) implements MemberCommand {}
 
-    /// A node is a member no more.
+    /// Removes a node from the cluster.
     record Leave(int node) implements MemberCommand {}
 
-    /// What proves who belongs to the cluster, made once, by whoever invites first.
+    /// Sets the cluster CA. The first node to issue an invitation creates it, once.
     ///
-    /// @param secret as [ClusterMembers#authority] gives it back
+    /// @param secret the encoded CA, as [ClusterMembers#authority] returns it
     record InitCa(byte[] secret) implements MemberCommand {}
 
-    /// The authority is another one, or is about to be.
+    /// Records one step of a CA rotation.
     ///
-    /// @param certifying what certifies the nodes from here on
-    /// @param other whose certificates are good, too: the next one, then the one before; null when that is over
+    /// @param certifying the CA that issues node certificates from now on
+    /// @param other a second trusted CA: first the next one, then the previous one; null once the
+    ///     rotation is complete
     record RotateCa(byte[] certifying, byte @Nullable [] other) implements MemberCommand {}
 
-    /// The [FormatLevel] of a command.
+    /// Returns the [FormatLevel] of a command.
     static int level(MemberCommand command) {
         return command instanceof RotateCa ? FormatLevel.AUTHORITIES : LEVEL;
     }
@@ -57,7 +60,7 @@ public sealed interface MemberCommand {
         };
     }
 
-    /// The kind (one byte), then its fields.
+    /// Encodes the kind (one byte), then the fields.
     static ByteBuffer encode(MemberCommand command) {
         FieldWriter out = new FieldWriter(256).number(kind(command));
         switch (command) {
@@ -72,7 +75,7 @@ public sealed interface MemberCommand {
         return out.finish();
     }
 
-    /// A failed check if the bytes are no command.
+    /// Decodes a command. Fails a check if the bytes are not one.
     static MemberCommand decode(int level, ByteBuffer bytes) {
         FormatLevel.requireSupported(level);
         FieldReader in = new FieldReader(bytes);

@@ -7,7 +7,7 @@ import io.mainstay.kernel.group.RaftGroup;
 
 import java.util.concurrent.CompletableFuture;
 
-/// The way of [MemberCommand]s into the log of `meta`.
+/// Proposes [MemberCommand]s to the `meta` raft group.
 final class MemberCommandSubmitter {
 
     private static final long MAX_PENDING_BYTES = 1 << 20;
@@ -35,7 +35,8 @@ final class MemberCommandSubmitter {
                         });
     }
 
-    /// Completes on the apply thread, when this node's view of the members shows it.
+    /// Proposes a command. The future completes on the apply thread, once this node's view of the
+    /// members includes the change.
     CompletableFuture<MemberOutcome> submit(MemberCommand command) {
         CompletableFuture<MemberOutcome> done = new CompletableFuture<>();
         batcher.submit(

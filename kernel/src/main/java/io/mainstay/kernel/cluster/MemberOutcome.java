@@ -1,13 +1,13 @@
 package io.mainstay.kernel.cluster;
 
-/// What became of a [MemberCommand].
+/// The result of a [MemberCommand].
 public sealed interface MemberOutcome {
 
-    /// @param member as the cluster knows it now; of a command that names none a member without an id
+    /// @param member the updated member; a placeholder without an id if the command refers to none
     record Done(ClusterMember member) implements MemberOutcome {}
 
-    /// Nothing changed.
+    /// The command changed nothing.
     ///
-    /// @param reason a sentence for people
+    /// @param reason a user-facing message
     record Rejected(String reason) implements MemberOutcome {}
 }

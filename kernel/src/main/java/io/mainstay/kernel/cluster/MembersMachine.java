@@ -20,10 +20,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.CRC32C;
 
-/// The [ClusterMembers], in `meta`.
+/// The state machine in `meta` that holds the [ClusterMembers].
 public final class MembersMachine implements StateMachine<MemberCommand, MemberOutcome> {
 
-    /// Tokens end by themselves; more than these are nobody's need.
+    /// The max number of open invitations. Tokens expire, so no deployment needs more.
     static final int MAX_INVITATIONS = 100;
 
     private static final int SNAPSHOT_VERSION = 1;
@@ -33,13 +33,12 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
     private ClusterMembers state = ClusterMembers.NONE;
     private volatile ClusterMembers view = ClusterMembers.NONE;
 
-    /// The members that readers see. Any thread.
+    /// Returns the published view of the members. Callable on any thread.
     public ClusterMembers members() {
         return view;
     }
 
-    /// Has `listener` run on the apply thread whenever [#members] says something else; it must
-    /// return at once.
+    /// Runs `listener` on the apply thread whenever [#members] changes. It must not block.
     public void addListener(Runnable listener) {
         listeners.add(listener);
     }
@@ -100,7 +99,7 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
                     "The join token was used by another node: create a new one with 'mainstay cluster invite'.");
         }
         if (state.findByDirectory(directory) != null) {
-            // Its first answer was lost.
+            // A retry after a lost response.
             return start(join.member());
         }
         if (!invitation.directory().isEmpty()) {

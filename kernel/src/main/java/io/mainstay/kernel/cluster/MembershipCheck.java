@@ -18,14 +18,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Whether this node still belongs to its cluster. Who has taken it out does not talk to it any more; so whoever does not talk to it is asked, as a stranger would.
+/// Detects that this node was removed from its cluster. Peers reject the connections of a removed
+/// node, so it probes disconnected peers through their unauthenticated [BootstrapEndpoint].
 final class MembershipCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(MembershipCheck.class);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /// For who is known to be there: on a busy machine it takes its time.
+    /// The timeout for a peer that is known to be up, which may be slow on a busy machine.
     private static final Duration REACHABLE_PEER_TIMEOUT = Duration.ofSeconds(10);
 
     static final String REMOVED_MESSAGE =
@@ -40,7 +41,7 @@ final class MembershipCheck {
     private final CompletableFuture<String> removed;
     private final RemovalProbeSchedule schedule = new RemovalProbeSchedule();
 
-    /// @param removed completes with a sentence for people when this node was taken out
+    /// @param removed completed with a user-facing message when this node was removed
     MembershipCheck(
             Disk disk,
             TcpPeerLink link,
@@ -56,9 +57,9 @@ final class MembershipCheck {
         this.removed = removed;
     }
 
-    /// Once a second.
+    /// Called once a second.
     ///
-    /// @param others where the other nodes are, as far as this one knows
+    /// @param others the last known peer addresses, by node id
     void tick(Map<Integer, String> others) {
         if (removed.isDone()) {
             return;
@@ -82,8 +83,8 @@ final class MembershipCheck {
         return link.isRejectedBy(node) ? RemovalProbeSchedule.LinkState.REJECTED : RemovalProbeSchedule.LinkState.UNREACHABLE;
     }
 
-    /// Begins with an empty token, as no invitation does, and a number of its own: see
-    /// [SeedStatus#encodeRequest].
+    /// The type of the removal probe. It follows an empty token, which distinguishes the probe from
+    /// a join request. See [SeedStatus#encodeRequest].
     static final int REQUEST_TYPE = 2;
 
     /// Encodes the request that checks whether a data directory was removed from the cluster.
@@ -91,12 +92,12 @@ final class MembershipCheck {
         return new FieldWriter(64).bytes(new byte[0]).number(REQUEST_TYPE).text(directoryId).finish();
     }
 
-    /// @param request behind its number
+    /// @param request positioned after the request type
     static ByteBuffer encodeResponse(FieldReader request, ClusterMembers members) {
         return new FieldWriter(16).flag(members.former().containsValue(request.text())).finish();
     }
 
-    /// False if it does not answer, or knows nothing of it.
+    /// Probes one peer. Returns false if it does not respond or knows of no removal.
     private boolean probeReportsRemoval(int node, String address) {
         Duration timeout = link.isRejectedBy(node) ? REACHABLE_PEER_TIMEOUT : TIMEOUT;
         ByteBuffer request = encodeRequest(groups.directoryId());

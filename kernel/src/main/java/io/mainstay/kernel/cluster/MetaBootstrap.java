@@ -9,14 +9,15 @@ import io.mainstay.kernel.group.RaftGroup;
 
 import java.util.concurrent.CompletableFuture;
 
-/// The first word in `meta`: until it is there, each node only assumes where things lie.
+/// Writes the initial [Placement] to `meta`. Until that entry exists, each node assumes a placement
+/// locally.
 public final class MetaBootstrap {
 
     private MetaBootstrap() {}
 
-    /// Has everybody write at a higher level.
+    /// Raises the format level at which all nodes write.
     ///
-    /// @param release this one, as users know it
+    /// @param release the user-visible version of this program
     public static CompletableFuture<ProposalOutcome> raiseFormatLevel(RaftGroup meta, int level, String release) {
         CompletableFuture<ProposalOutcome> done = new CompletableFuture<>();
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, done::complete);
@@ -28,10 +29,11 @@ public final class MetaBootstrap {
         return done;
     }
 
-    /// Writes down what this node has assumed, at the newest format level, unless the log says it already.
+    /// Proposes this node's assumed placement at the newest format level, unless the log already
+    /// has a placement.
     ///
-    /// @param release this one, as users know it
-    /// @return what became of it; at once if there is nothing to do
+    /// @param release the user-visible version of this program
+    /// @return the outcome, which is complete at once if there is nothing to do
     public static CompletableFuture<ProposalOutcome> bootstrap(
             RaftGroup meta, PlacementMachine machine, String release) {
         CompletableFuture<ProposalOutcome> done = new CompletableFuture<>();

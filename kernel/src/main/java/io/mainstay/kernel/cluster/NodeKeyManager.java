@@ -18,7 +18,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// With what this node proves to the others who it is: kept in the data directory, renewed by itself.
+/// Manages the key and certificate with which this node authenticates to its peers. Stores them in
+/// the data directory and renews them automatically.
 final class NodeKeyManager {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeKeyManager.class);
@@ -28,13 +29,13 @@ final class NodeKeyManager {
     private final BootstrapEndpoint bootstrapEndpoint;
     private @Nullable PeerKeys keys;
 
-    /// By which the keys were looked at last.
+    /// The membership against which the keys were last checked.
     private @Nullable ClusterMembers lastCheckedMembers;
 
-    /// The authority that lies in the data directory, if this process wrote it.
+    /// The CA in the [CaFile], if this process wrote it.
     private byte @Nullable [] storedCa;
 
-    /// Of the last attempt to renew them; empty if it succeeded.
+    /// The error of the last renewal attempt; empty if it succeeded.
     private String lastFailure = "";
 
     NodeKeyManager(Platform platform, TcpPeerLink link, BootstrapEndpoint bootstrapEndpoint) {
@@ -43,12 +44,12 @@ final class NodeKeyManager {
         this.bootstrapEndpoint = bootstrapEndpoint;
     }
 
-    /// Whether the node is certified by its cluster.
+    /// Whether this node has a certificate from its cluster.
     synchronized boolean hasKeys() {
         return keys != null;
     }
 
-    /// Takes what is in the data directory, if there is something.
+    /// Loads the keys from the data directory, if it has any.
     synchronized void load() throws IOException {
         PeerKeys found = PeerKeys.read(platform.disk());
         if (found != null) {
@@ -57,7 +58,8 @@ final class NodeKeyManager {
         }
     }
 
-    /// Of the authority that certified this node; empty if none did.
+    /// Returns the fingerprint of the CA that issued this node's certificate; empty if there is
+    /// none.
     synchronized byte[] caFingerprint() {
         try {
             return keys == null ? new byte[0] : JoinClient.fingerprint(keys.authority());
@@ -75,7 +77,8 @@ final class NodeKeyManager {
         link.enableTls(newKeys);
     }
 
-    /// For who has no cluster yet and is to be asked all the same: keys that nobody trusts, and that are not kept.
+    /// Installs temporary keys if the node has none, so that it can serve TLS before it has a
+    /// cluster. They are not stored, and no peer trusts them.
     synchronized void ensureTemporaryKeys() throws IOException {
         if (keys == null) {
             try {
@@ -86,7 +89,7 @@ final class NodeKeyManager {
         }
     }
 
-    /// A first certificate of the cluster; one that is there stays.
+    /// Issues this node's first certificate. An existing one is kept.
     synchronized void ensureCertificate(ClusterCa ca, RaftGroups groups)
             throws GeneralSecurityException, IOException {
         if (keys == null) {
@@ -100,17 +103,18 @@ final class NodeKeyManager {
         keys = newKeys;
     }
 
-    /// When the certificate ends unless it is renewed; null if there is none.
+    /// Returns when the certificate expires, or null if there is none.
     synchronized @Nullable Instant certificateExpiry() {
         return keys == null ? null : keys.certificate().getNotAfter().toInstant();
     }
 
-    /// Whether the authority itself ends soon, so that the cluster needs another one.
+    /// Whether the CA expires soon and must be rotated.
     synchronized boolean isCaExpiring() {
         return keys != null && ClusterCa.needsRotation(keys.authority(), now());
     }
 
-    /// Fingerprints of the authorities whose certificates this node takes; the first one certified it.
+    /// Returns the fingerprints of the CAs that this node trusts. The first one issued its
+    /// certificate.
     synchronized List<String> trustedCas() {
         PeerKeys current = keys;
         List<String> all = new ArrayList<>();
@@ -121,7 +125,8 @@ final class NodeKeyManager {
         return all;
     }
 
-    /// Replaces the certificate before it ends, or if the cluster has another authority; makes one if this node lost its own.
+    /// Replaces the certificate if it expires soon or the cluster has a new CA. Issues one if this
+    /// node has lost its own.
     synchronized void renew(ClusterMembers members, RaftGroups groups) {
         PeerKeys current = keys;
         boolean due = current != null && ClusterCa.needsRenewal(current, now());
@@ -138,7 +143,7 @@ final class NodeKeyManager {
             }
             lastFailure = "";
         } catch (IOException | GeneralSecurityException e) {
-            // Tried again with each look, and told once.
+            // Renewal is retried on every tick, so log each error only once.
             if (!lastFailure.equals(e.toString())) {
                 lastFailure = e.toString();
                 LOG.warn(
@@ -149,8 +154,8 @@ final class NodeKeyManager {
         }
     }
 
-    /// @param encodedCa the authority of the cluster
-    /// @param encodedOtherCa another one whose certificates are good, too
+    /// @param encodedCa the cluster CA
+    /// @param encodedOtherCa a second trusted CA, or null
     private void syncWithCa(byte[] encodedCa, byte @Nullable [] encodedOtherCa, boolean due, RaftGroups groups)
             throws GeneralSecurityException, IOException {
         PeerKeys current = keys;
@@ -168,7 +173,8 @@ final class NodeKeyManager {
         }
     }
 
-    /// The others do not hear this node, so it does not hear of `meta`.
+    /// Renews from the cached CA. Peers reject a node with an expired certificate, so it cannot
+    /// read `meta`.
     private void renewFromCaFile(PeerKeys current, RaftGroups groups)
             throws GeneralSecurityException, IOException {
         ClusterCa ca = CaFile.read(platform.disk());

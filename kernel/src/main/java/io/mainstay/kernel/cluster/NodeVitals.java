@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// What a node reports about itself to the others once a second.
+/// The health data that a node reports to the other nodes once a second.
 ///
 /// @param delayMs see [SlowNodeDetector]
 public record NodeVitals(boolean diskLow, boolean memoryLow, boolean slow, long delayMs) {

@@ -16,11 +16,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Where the nodes of the cluster are, as this data directory knew it last: what a node needs before it can ask anybody. One line for each, `id=host:port`.
+/// The last known addresses of the cluster's nodes, stored in the data directory. A node needs them
+/// before it can contact any peer. The file has one `id=host:port` line per node.
 ///
-/// @param own where this node is reached by the others; empty if it never had any
-/// @param others by node id
-/// @param names of all nodes by id, in lines `# id name`, which 0.2.0 skips
+/// @param own the address at which other nodes reach this one; empty if it has never had peers
+/// @param others the peer addresses by node id
+/// @param names the names of all nodes by id, stored as `# id name` lines, which 0.2.0 skips
 record PeerAddressBook(String own, Map<Integer, String> others, Map<Integer, String> names) {
 
     private static final Pattern NAME_LINE = Pattern.compile("# (\\d{1,9}) (\\S*)");
@@ -44,7 +45,7 @@ record PeerAddressBook(String own, Map<Integer, String> others, Map<Integer, Str
     private static final String FILE = "peers";
     private static final int MAX_BYTES = 1 << 20;
 
-    /// Empty if the node has always been alone.
+    /// Reads the file. The result is empty if the node has always been standalone.
     static PeerAddressBook read(Disk disk) throws IOException {
         if (!disk.exists(FILE)) {
             return new PeerAddressBook("", Map.of());
@@ -98,16 +99,16 @@ record PeerAddressBook(String own, Map<Integer, String> others, Map<Integer, Str
         disk.syncDirectory("");
     }
 
-    /// For [io.mainstay.kernel.peer.TcpPeerLink#connect].
+    /// Returns the addresses for [io.mainstay.kernel.peer.TcpPeerLink#connect].
     Map<Integer, InetSocketAddress> addresses() {
         Map<Integer, InetSocketAddress> all = new TreeMap<>();
         others.forEach((id, address) -> all.put(id, parseAddress(address)));
         return all;
     }
 
-    /// Unresolved.
+    /// Returns an unresolved socket address.
     ///
-    /// @param address `host:port`, an IPv6 host in brackets
+    /// @param address `host:port`, with an IPv6 host in brackets
     static InetSocketAddress parseAddress(String address) {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon);

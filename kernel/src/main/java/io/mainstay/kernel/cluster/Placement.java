@@ -7,22 +7,26 @@ import io.mainstay.kernel.group.GroupKind;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// What `meta` says about where things lie and how they are written. Immutable.
+/// The mapping from names to raft groups, and the cluster's format level, as stored in `meta`.
+/// Immutable.
 ///
-/// @param level the [FormatLevel] that all members can read: nobody writes above it
-/// @param release the release that raised the level to that, as users know it; at most [#MAX_RELEASE_BYTES] of UTF-8
-/// @param services which group holds a service of the registry
-/// @param queues which group a new durable queue is put into; a queue that is there has its group recorded
+/// @param level the [FormatLevel] that all members can read; no node writes a higher one
+/// @param release the user-visible version that raised the level; at most [#MAX_RELEASE_BYTES] of
+///     UTF-8
+/// @param services maps a registry service to its raft group
+/// @param queues maps a new durable queue to its raft group; an existing queue has its group
+///     recorded
 public record Placement(int level, String release, SlotMap services, SlotMap queues) {
 
     static final int MAX_RELEASE_BYTES = 100;
 
-    /// Of an encoded placement, at most.
+    /// The max size of an encoded placement.
     static final int MAX_BYTES = 2 * Integer.BYTES + MAX_RELEASE_BYTES + 2 * SlotMap.BYTES;
 
-    /// What holds in a directory until `meta` says something else: as earlier releases computed it.
+    /// Returns the placement that applies until `meta` records one. It matches what earlier
+    /// releases computed.
     ///
-    /// @param queueGroups with which the directory was made
+    /// @param queueGroups the number of data groups that the data directory was created with
     public static Placement initial(int queueGroups, int serviceGroups) {
         return new Placement(
                 FormatLevel.FIRST,
@@ -31,12 +35,13 @@ public record Placement(int level, String release, SlotMap services, SlotMap que
                 SlotMap.evenOver(GroupKind.QUEUES, queueGroups));
     }
 
-    /// The same at another format level.
+    /// Returns a copy with another format level.
     public Placement withLevel(int newLevel, String newRelease) {
         return new Placement(newLevel, newRelease, services, queues);
     }
 
-    /// What to add to a sentence about a level that this program does not know: which release is needed, if the log says it.
+    /// Returns the required release, if the log names it, as a suffix for a message about an
+    /// unsupported format level.
     public String requiredReleaseSuffix() {
         return level > FormatLevel.NEWEST ? ", " + release : "";
     }
@@ -52,7 +57,7 @@ public record Placement(int level, String release, SlotMap services, SlotMap que
         return new Placement(in.getInt(), readRelease(in), SlotMap.read(in), SlotMap.read(in));
     }
 
-    /// Its bytes, behind their number.
+    /// Writes the length, then the UTF-8 bytes.
     static void writeRelease(String release, ByteBuffer out) {
         byte[] bytes = release.getBytes(StandardCharsets.UTF_8);
         Check.that(

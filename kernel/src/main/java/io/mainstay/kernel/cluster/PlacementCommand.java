@@ -5,26 +5,28 @@ import io.mainstay.kernel.group.FormatLevel;
 
 import java.nio.ByteBuffer;
 
-/// What the log of `meta` says about placement. A kind keeps its number and bytes for ever.
+/// A placement command in the log of `meta`. The number and encoding of a kind never change.
 public sealed interface PlacementCommand {
 
     /// The [FormatLevel] of all kinds.
     int LEVEL = 2;
 
-    /// The first word: written by the node that founds the cluster, or that brings a directory of an earlier release into it.
+    /// Sets the initial placement. Written by the node that bootstraps the cluster, or that
+    /// upgrades a data directory of an earlier release.
     record Bootstrap(Placement placement) implements PlacementCommand {}
 
     int FOUND = 1;
 
-    /// All members can read this level from now on, so everybody writes by it. Its form is known to releases that do not know the level: they can say what is
-    /// needed.
+    /// Raises the format level once all members can read it; all nodes then write at that level.
+    /// Releases that do not support the level can still decode this command and report which
+    /// release is needed.
     ///
-    /// @param release the first one that knows the level, as users know it
+    /// @param release the first user-visible version that supports the level
     record Raise(int level, String release) implements PlacementCommand {}
 
     int RAISE = 2;
 
-    /// The kind (one byte), then its fields.
+    /// Encodes the kind (one byte), then the fields.
     static ByteBuffer encode(PlacementCommand command) {
         return switch (command) {
             case Bootstrap(Placement placement) -> {
@@ -40,7 +42,7 @@ public sealed interface PlacementCommand {
         };
     }
 
-    /// A failed check if the bytes are no command.
+    /// Decodes a command. Fails a check if the bytes are not one.
     static PlacementCommand decode(int level, ByteBuffer in) {
         FormatLevel.requireSupported(level);
         int kind = in.get();

@@ -9,8 +9,8 @@ import io.mainstay.kernel.group.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// The [Placement], in `meta`. Other machines of `meta` ask for [#applied] while they apply their own commands: that is the state at the same place in the
-/// log.
+/// The state machine in `meta` that holds the [Placement]. Other machines of `meta` call [#applied]
+/// while they apply a command, to get the placement at the same log offset.
 public final class PlacementMachine implements StateMachine<PlacementCommand, Placement> {
 
     private static final int SNAPSHOT_VERSION = 1;
@@ -20,23 +20,26 @@ public final class PlacementMachine implements StateMachine<PlacementCommand, Pl
     private volatile Placement view;
     private volatile boolean bootstrappedView;
 
-    /// @param initial what holds for entries that are older than the first command, see [Placement#initial]
+    /// @param initial the placement for entries before the first placement command, see
+    ///     [Placement#initial]
     public PlacementMachine(Placement initial) {
         this.state = initial;
         this.view = initial;
     }
 
-    /// The placement that readers see. Any thread.
+    /// Returns the published placement. Callable on any thread.
     public Placement placement() {
         return view;
     }
 
-    /// Whether the log says it, rather than this node by itself. Any thread.
+    /// Whether the placement comes from the log rather than from this node's default. Callable on
+    /// any thread.
     public boolean isBootstrapped() {
         return bootstrappedView;
     }
 
-    /// The placement at the command that is being applied. Apply thread of `meta` only.
+    /// Returns the placement as of the command that is being applied. Only for the apply thread of
+    /// `meta`.
     public Placement applied() {
         return state;
     }
@@ -51,7 +54,7 @@ public final class PlacementMachine implements StateMachine<PlacementCommand, Pl
         return PlacementCommand.decode(version, command);
     }
 
-    /// Answers with what holds now: of two nodes that found at once the first one wins.
+    /// Returns the resulting placement. If two nodes bootstrap concurrently, the first one wins.
     @Override
     public Applied<Placement> apply(long offset, long timeMs, PlacementCommand command) {
         switch (command) {

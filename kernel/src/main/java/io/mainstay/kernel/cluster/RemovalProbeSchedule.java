@@ -4,10 +4,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Which of the others are asked, and when, whether this node was taken out. A question costs a node that has just started as much as all its connections. One thread.
+/// Schedules the probes that ask peers whether this node was removed. For a node that has just
+/// started, one probe costs as much as all its connections. Confined to one thread.
 final class RemovalProbeSchedule {
 
-    /// What the link knows of another node.
+    /// The state of the link to a peer.
     enum LinkState {
         CONNECTED,
         UNREACHABLE,
@@ -16,20 +17,23 @@ final class RemovalProbeSchedule {
 
     private static final int PROBE_INTERVAL_TICKS = 5;
 
-    /// For a silent one while this node hears a leader, and so is hardly the one that was taken out.
+    /// The interval for an unreachable peer while this node is in contact with a leader, which
+    /// makes its own removal unlikely.
     private static final int PROBE_INTERVAL_TICKS_WITH_LEADER = 30;
 
-    /// @param ticks in a row at which it was so
+    /// @param ticks the number of consecutive ticks in this state
     private record StateDuration(LinkState state, int ticks) {}
 
     private final Map<Integer, StateDuration> peerStates = new HashMap<>();
     private boolean hasTicked;
 
-    /// Once a second: who is asked now.
+    /// Returns the peers to probe now. Called once a second.
     ///
-    /// Who refuses is asked at once, whoever leads: nodes that were given up for lost may be a majority of the cluster that was, and what they take is lost when they hear it.
+    /// A peer that rejects this node is probed at once, even if there is a leader. Nodes that were
+    /// declared lost may be a majority of the former cluster, and the writes that they accept are
+    /// lost once they learn of their removal.
     ///
-    /// @param others by node
+    /// @param others the link state by node id
     List<Integer> peersToProbe(Map<Integer, LinkState> others, boolean hasLeader) {
         boolean first = !hasTicked;
         hasTicked = true;

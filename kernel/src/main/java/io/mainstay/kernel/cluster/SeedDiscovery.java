@@ -14,16 +14,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// How an empty directory finds its cluster without an invitation: it asks all other [SeedNodes],
-/// again and again.
+/// Finds the cluster for a node with an empty data directory and no join token, by polling all
+/// other [SeedNodes].
 ///
-/// | the others | this node |
+/// | other seed nodes | this node |
 /// |---|---|
-/// | one is in a cluster | joins that |
-/// | all are there, and all are new | founds the cluster if it is the first of the list; else it waits for the first |
-/// | some are away | waits: they may have a cluster |
+/// | one is in a cluster | joins that cluster |
+/// | all respond, and all are new | bootstraps the cluster if it is first in the list, else waits for the first |
+/// | some are unreachable | waits, since they may have a cluster |
 ///
-/// So there are never two clusters, not even after the first node has lost its disk.
+/// There are therefore never two clusters, even after the first node has lost its disk.
 final class SeedDiscovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(SeedDiscovery.class);
@@ -38,18 +38,18 @@ final class SeedDiscovery {
         this.nodes = nodes;
     }
 
-    /// Where somebody is who says how far it is, with the token that opens it.
+    /// A seed node's address and status, with the token for joining through it.
     private record SeedResponse(String address, SeedStatus status, JoinToken token) {}
 
-    /// Asks to be let in.
+    /// Sends a join request.
     interface Joiner {
-        /// @throws IOException with a sentence for people if it did not succeed
+        /// @throws IOException with a user-facing message if the join failed
         void join(JoinTarget to) throws IOException;
     }
 
-    /// Waits for as long as it takes.
+    /// Polls the seed nodes, without a timeout.
     ///
-    /// @return whether this node is in a cluster through `joiner`; if not, it is to found one
+    /// @return true if this node joined a cluster through `joiner`; false if it must bootstrap one
     boolean discoverAndJoin(Joiner joiner) throws IOException {
         while (true) {
             List<String> waitReasons = new ArrayList<>();

@@ -11,18 +11,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
 
-/// Nodes that were told the same list and the same secret: those with empty directories found one cluster, or join the one that the others have.
+/// The nodes that are configured with the same node list and secret. Those with empty data
+/// directories bootstrap one cluster, or join the cluster that the others already have.
 ///
-/// @param addresses of all of them, `host:port`, sorted
-/// @param own which of them this node is
+/// @param addresses the sorted `host:port` of all seed nodes
+/// @param own this node's entry in `addresses`
 public record SeedNodes(List<String> addresses, String own, SharedSecret secret) {
 
-    /// @param nodes as people list them; empty: the node is to find nobody by itself
-    /// @param secret that all of them have
-    /// @param own where this node is reached; without a host it is found among `nodes` by the
-    ///     addresses of this machine
-    /// @param defaultPort of a node that is listed without one
-    /// @throws IOException with a sentence for people
+    /// @param nodes the configured list; if empty, there is no discovery and the result is null
+    /// @param secret the secret that all seed nodes share
+    /// @param own this node's address; without a host, it is found by matching `nodes` against the
+    ///     local interfaces
+    /// @param defaultPort the port of a node that is listed without one
+    /// @throws IOException with a user-facing message
     public static @Nullable SeedNodes of(
             List<String> nodes, String secret, AdvertisedPeerAddress own, int defaultPort) throws IOException {
         if (nodes.isEmpty()) {
@@ -66,12 +67,12 @@ public record SeedNodes(List<String> addresses, String own, SharedSecret secret)
                 }
             }
         } catch (UnknownHostException unknown) {
-            // That of another node, which has not started yet.
+            // The host of another node that has not started yet.
         }
         return false;
     }
 
-    /// Only one of them may found the cluster.
+    /// Whether this is the one seed node that may bootstrap the cluster.
     boolean isBootstrapNode() {
         return addresses.getFirst().equals(own);
     }

@@ -10,18 +10,18 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What one of the [SeedNodes] answers another that asks how far it is.
+/// The response of one of the [SeedNodes] to a discovery request.
 ///
-/// @param cluster its id; empty while it has none
-/// @param nodes the list that it was told
+/// @param cluster the cluster id; empty if the node has no cluster yet
+/// @param nodes the node's configured seed list
 record SeedStatus(State state, String cluster, List<String> nodes) {
 
     enum State implements NumberedEnum {
-        /// Its directory is empty.
+        /// The node's data directory is empty.
         NEW(0),
-        /// It has a cluster, and can let nobody in yet.
+        /// The node has a cluster, but does not accept joins yet.
         STARTING(1),
-        /// It lets others in.
+        /// The node accepts joins.
         MEMBER(2);
 
         private final int number;
@@ -36,13 +36,14 @@ record SeedStatus(State state, String cluster, List<String> nodes) {
         }
     }
 
-    /// Of the question, see [MembershipCheck#REQUEST_TYPE] for another one.
+    /// The type of the discovery request. [MembershipCheck#REQUEST_TYPE] is the other type.
     static final int REQUEST_TYPE = 1;
 
     static final int NONCE_BYTES = 32;
     private static final int MAX_NODES = 1_000;
 
-    /// Begins with an empty token, as no invitation does.
+    /// Encodes a discovery request. It starts with an empty token, which distinguishes it from a
+    /// join request.
     static ByteBuffer encodeRequest(byte[] nonce) {
         return new FieldWriter(64).bytes(new byte[0]).number(REQUEST_TYPE).bytes(nonce).finish();
     }
@@ -57,9 +58,9 @@ record SeedStatus(State state, String cluster, List<String> nodes) {
         return bytes;
     }
 
-    /// With a proof that the secret is known.
+    /// Encodes this status with a proof that the sender knows the secret.
     ///
-    /// @param fingerprint of the authority that certifies this side of the connection
+    /// @param fingerprint identifies the CA that issued this side's certificate on the connection
     ByteBuffer encodeResponse(SharedSecret secret, byte[] nonce, byte[] fingerprint) {
         byte[] payload = encode();
         return new FieldWriter(payload.length + 64)
@@ -68,8 +69,8 @@ record SeedStatus(State state, String cluster, List<String> nodes) {
                 .finish();
     }
 
-    /// @param fingerprint of the authority that the other side showed
-    /// @throws IOException with a sentence for people if the other side has another secret
+    /// @param fingerprint identifies the CA that the remote side presented
+    /// @throws IOException with a user-facing message if the remote side has a different secret
     static SeedStatus decodeResponse(ByteBuffer response, SharedSecret secret, byte[] nonce, byte[] fingerprint)
             throws IOException {
         FieldReader in = new FieldReader(response);

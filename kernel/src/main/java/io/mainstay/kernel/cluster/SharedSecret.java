@@ -9,12 +9,14 @@ import java.util.Arrays;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// One text that the first nodes of a cluster were given, by which they know each other before there is a certificate. It never crosses the network.
+/// The secret with which seed nodes authenticate each other before there are certificates. It is
+/// never sent over the network.
 ///
-/// Whoever connects can try secrets against what a node proves with it, so it must be one that nobody guesses.
+/// Any client that connects can test guesses offline against a node's proof, so the secret must be
+/// unguessable.
 final class SharedSecret {
 
-    /// Of the text, in characters.
+    /// The min length of the secret, in characters.
     static final int MIN_LENGTH = 20;
 
     private static final String MAC = "HmacSHA256";
@@ -25,7 +27,7 @@ final class SharedSecret {
         this.key = new SecretKeySpec(text.getBytes(StandardCharsets.UTF_8), MAC);
     }
 
-    /// @throws IOException with a sentence for people if it is too short
+    /// @throws IOException with a user-facing message if the secret is too short
     static SharedSecret of(String text) throws IOException {
         String stripped = text.strip();
         if (stripped.length() < MIN_LENGTH) {
@@ -36,16 +38,18 @@ final class SharedSecret {
         return new SharedSecret(stripped);
     }
 
-    /// With what somebody is let in who has shown nothing else. It is told only to who has given a [#proof].
+    /// Returns the join token derived from the secret. It is sent only to a node that has presented
+    /// a valid [#proof].
     byte[] token() {
         return Arrays.copyOf(
                 mac("join", new byte[0], new byte[0], new byte[0]), JoinToken.SECRET_BYTES);
     }
 
-    /// That the secret is known to who said something.
+    /// Returns an HMAC that proves that the sender of `message` knows the secret.
     ///
-    /// @param nonce of who asked
-    /// @param fingerprint of the authority that the connection is certified by: nobody in between can pass the proof on
+    /// @param nonce chosen by the requester
+    /// @param fingerprint identifies the CA of the connection, so that a man in the middle cannot
+    ///     relay the proof
     byte[] proof(byte[] nonce, byte[] fingerprint, byte[] message) {
         return mac("proof", nonce, fingerprint, message);
     }

@@ -8,12 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/// Names to slots by hash, slots to raft groups by a table. The number of slots never changes. Immutable.
+/// Maps names to slots by hash, and slots to raft groups by a table. The number of slots never
+/// changes. Immutable.
 public final class SlotMap {
 
     public static final int SLOTS = 256;
 
-    /// Of an encoded table.
+    /// The size of an encoded table.
     static final int BYTES = SLOTS * Integer.BYTES;
 
     private final int[] groupOfSlot;
@@ -22,14 +23,14 @@ public final class SlotMap {
         this.groupOfSlot = groupOfSlot;
     }
 
-    /// An even table over the first groups with queues.
+    /// Spreads the slots evenly over the first data groups.
     ///
     /// @param groups 1 to 256
     public SlotMap(int groups) {
         this(evenTable(GroupKind.QUEUES, groups));
     }
 
-    /// An even table over the first `groups` of a kind.
+    /// Spreads the slots evenly over the first `groups` raft groups of a kind.
     public static SlotMap evenOver(GroupKind kind, int groups) {
         return new SlotMap(evenTable(kind, groups));
     }
@@ -43,13 +44,14 @@ public final class SlotMap {
         return table;
     }
 
-    /// Stable for ever: it decides where data lies.
+    /// Returns the slot of a name. The hash must never change, since it decides where data is
+    /// stored.
     public static int slotOf(String namespace, String name) {
         return slotOf(
                 namespace.getBytes(StandardCharsets.UTF_8), name.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// The same of both in UTF-8.
+    /// Returns the slot of a namespace and a name given in UTF-8.
     public static int slotOf(byte[] namespace, byte[] name) {
         CRC32C crc = new CRC32C();
         crc.update(namespace);
@@ -62,19 +64,20 @@ public final class SlotMap {
         return groupOfSlot[slotOf(namespace, name)];
     }
 
-    /// For names that are to lie apart: those of neighbouring slots do.
+    /// Returns the raft group of a slot. Adjacent slots map to different groups, which lets a
+    /// caller spread names.
     ///
     /// @param slot 0 to [#SLOTS], exclusive
     public int groupOfSlot(int slot) {
         return groupOfSlot[slot];
     }
 
-    /// How many groups have slots.
+    /// Returns the number of raft groups that have slots.
     public int groups() {
         return (int) Arrays.stream(groupOfSlot).distinct().count();
     }
 
-    /// The group of each slot, four bytes each.
+    /// Writes the group of each slot as four bytes.
     void write(ByteBuffer out) {
         for (int group : groupOfSlot) {
             out.putInt(group);

@@ -15,7 +15,7 @@ final class SlowNodeDetector {
 
     static final long SLOW_MS = 200;
 
-    /// How many times quicker most of the other nodes must be.
+    /// The factor by which most of the other nodes must be faster.
     private static final int FACTOR = 8;
 
     private static final int WINDOW = 5;
@@ -32,7 +32,7 @@ final class SlowNodeDetector {
     private int hold = FIRST_HOLD;
     private int samplesSinceSlow = 2 * MAX_HOLD;
 
-    /// Takes the delay of the last second.
+    /// Records the delay of the last second.
     ///
     /// @param peerDelaysMs the [#delayMs] of each other node that responds
     void sample(long delayMs, Collection<Long> peerDelaysMs) {

@@ -12,7 +12,7 @@ import java.util.Arrays;
 /// Not thread-safe.
 final class TimeoutScaler {
 
-    /// The usual timeouts are right for delays up to this.
+    /// The default timeouts are sufficient for delays up to this value.
     private static final long NORMAL_DELAY_MS = 100;
 
     static final int MAX_FACTOR = 8;
@@ -24,7 +24,7 @@ final class TimeoutScaler {
     private int factor = 1;
     private int samplesBelow;
 
-    /// Takes the worst delay of the last second, and returns the factor.
+    /// Records the worst delay of the last second, and returns the factor.
     int sample(long delayMs) {
         delays[next] = delayMs;
         next = (next + 1) % WINDOW;
@@ -32,7 +32,8 @@ final class TimeoutScaler {
         Arrays.sort(sorted);
         // The third longest: a single pause, which may fall into two samples, changes nothing.
         int target = Math.clamp(sorted[WINDOW - 3] / NORMAL_DELAY_MS, 1, MAX_FACTOR);
-        // It rises at once and falls late, since an overload has its quiet seconds.
+        // The factor rises at once but falls with a delay, since an overload includes quiet
+        // seconds.
         samplesBelow = target < factor ? samplesBelow + 1 : 0;
         if (target > factor || samplesBelow == WINDOW) {
             factor = target;

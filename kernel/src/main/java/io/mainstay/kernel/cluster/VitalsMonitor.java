@@ -23,12 +23,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Knows the [Impairment]s of all nodes: it measures this node and polls the others.
+/// Tracks the [Impairment]s of all nodes by measuring this node and polling the others.
 ///
 /// It also stretches the raft timeouts while this node is overloaded, see [TimeoutScaler].
 ///
-/// This state is in no log, because a node with a full disk must be able to report it. A node of
-/// 0.2.0 rejects the poll and counts as healthy.
+/// This state is not in any log, because a node with a full disk must be able to report it. A 0.2.0
+/// node rejects the poll and counts as healthy.
 ///
 /// [#tick] is called by one thread; the other methods are thread-safe.
 public final class VitalsMonitor implements LeaderFitness {
@@ -51,7 +51,7 @@ public final class VitalsMonitor implements LeaderFitness {
     private final TimeoutScaler scaler = new TimeoutScaler();
     private long probedAt;
 
-    /// How long the last probe waited for the driver; -1 while it still does.
+    /// The time that the last probe waited for the driver; -1 while it is still waiting.
     private volatile long driverDelayNanos;
 
     private final Map<Integer, Peer> peers = new ConcurrentHashMap<>();
@@ -62,7 +62,7 @@ public final class VitalsMonitor implements LeaderFitness {
     private long sampledAt;
     private long worstLatenessNanos;
 
-    /// What this node knows about its own resources.
+    /// The sources of this node's resource state.
     public record Resources(
             BooleanSupplier diskLow, BooleanSupplier memoryLow, Supplier<JournalStats> journal) {}
 
@@ -87,7 +87,7 @@ public final class VitalsMonitor implements LeaderFitness {
         this.own = ownVitals();
     }
 
-    /// Responds to polls from now on, which tells the others that this node serves clients.
+    /// Starts responding to polls, which signals to the other nodes that this node serves clients.
     public void onStarted() {
         calls.serve(
                 CallKind.VITALS,

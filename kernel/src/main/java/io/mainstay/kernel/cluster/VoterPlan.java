@@ -10,29 +10,31 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Who votes and who leads. Each node asks this for the groups that it leads; nothing else decides it.
+/// Computes which nodes vote in a raft group and which one leads it. Each node applies the plan to
+/// the groups that it leads; nothing else decides this.
 ///
-/// | nodes | voters | may be lost |
+/// | nodes | voters | tolerated failures |
 /// |---|---|---|
-/// | 1, 2 | 1 | none: of two voters each would stop the other |
+/// | 1, 2 | 1 | none: with two voters, the failure of either would stop the other |
 /// | 3, 4 | 3 | 1 |
-/// | 5 and more | 5, for queues 3 | 2, of those with a queue 1 |
+/// | 5 or more | 5, or 3 in data groups | 2, or 1 among the replicas of a data group |
 public final class VoterPlan {
 
     private VoterPlan() {}
 
-    /// What queues hold lies on so many nodes.
+    /// The replication factor of data groups.
     public static final int REPLICAS = 3;
 
-    /// @param add whether the node becomes a voter, rather than an observer
+    /// @param add whether the node becomes a voter rather than an observer
     public record Change(int node, boolean add) {}
 
-    /// How many nodes vote in a cluster of so many.
+    /// Returns the number of voters in a cluster of this size.
     public static int voterCount(int nodes) {
         return nodes < 3 ? 1 : nodes < 5 ? 3 : 5;
     }
 
-    /// The members as a group with queues sees them: who is to have no copies leaves it, as soon as enough others have them.
+    /// Returns the members as a data group sees them. A node that should host no replicas counts as
+    /// leaving, once enough other nodes host them.
     static List<ClusterMember> forDataGroups(Collection<ClusterMember> members) {
         return members.stream()
                 .map(
@@ -43,7 +45,8 @@ public final class VoterPlan {
                 .toList();
     }
 
-    /// Nodes that have copies of queues or may get them, in the order in which they do: who is wanted first, then by their ids.
+    /// Returns the nodes that host data replicas or may get them, in order of preference:
+    /// explicitly wanted nodes first, then by id.
     public static List<Integer> dataNodeCandidates(Collection<ClusterMember> members) {
         return forDataGroups(members).stream()
                 .filter(member -> !member.isLeaving())
@@ -55,17 +58,18 @@ public final class VoterPlan {
                 .toList();
     }
 
-    /// The next change of a group's voters, null if there is none to make. Voters that are there stay while they can: a change costs more than it gives.
+    /// Returns the next change to a group's voters, or null if none is needed. Existing voters stay
+    /// where possible, since a change costs more than it gains.
     ///
-    /// @param members of the cluster
-    /// @param reachable those that answer, the leader among them: a node that is away is not made a voter
-    /// @param voters of the group
+    /// @param members the members of the cluster
+    /// @param reachable the reachable nodes, including the leader; only these become voters
+    /// @param voters the group's current voters
     public static @Nullable Change nextChange(
             Collection<ClusterMember> members, Set<Integer> reachable, List<Integer> voters) {
         return nextChange(members, reachable, voters, Integer.MAX_VALUE);
     }
 
-    /// As above, for a group that has `maxVoters` voters at most.
+    /// Returns the next change for a group with at most `maxVoters` voters.
     static @Nullable Change nextChange(
             Collection<ClusterMember> members, Set<Integer> reachable, List<Integer> voters, int maxVoters) {
         List<Integer> ids = members.stream().map(ClusterMember::node).sorted().toList();
@@ -92,13 +96,13 @@ public final class VoterPlan {
         if (voters.size() == targetVoters && !candidates.isEmpty() && zones.improvesSpread(candidates.getFirst())) {
             return new Change(candidates.getFirst(), true);
         }
-        // Two at a time, one right after the other: two voters are worse than one.
+        // Add voters only in pairs, one right after the other: two voters are worse than one.
         return voters.size() < targetVoters && voters.size() + candidates.size() >= targetVoters
                 ? new Change(candidates.getFirst(), true)
                 : null;
     }
 
-    /// What fails together should have few votes.
+    /// Counts the voters per failure zone, in order to spread them.
     private record Zones(Map<Integer, String> names, Map<String, Long> counts) {
 
         Zones(Collection<ClusterMember> members, List<Integer> voters) {
@@ -109,12 +113,12 @@ public final class VoterPlan {
                             .collect(Collectors.groupingBy(ClusterMember::zone, Collectors.counting())));
         }
 
-        /// How many nodes vote in the zone of that one.
+        /// Returns the number of voters in this node's zone.
         long voterCount(int node) {
             return counts.getOrDefault(names.getOrDefault(node, ""), 0L);
         }
 
-        /// The highest id in the zone with most votes.
+        /// Returns the voter with the highest id in the zone with the most voters.
         int voterInMostCrowdedZone(List<Integer> voters) {
             return Collections.max(
                     voters,
@@ -122,16 +126,16 @@ public final class VoterPlan {
                             .thenComparing(Comparator.naturalOrder()));
         }
 
-        /// Whether a vote there, for one of the zone with most, leaves the votes more even.
+        /// Whether moving a vote from the most crowded zone to this node evens out the spread.
         boolean improvesSpread(int node) {
             return !counts.isEmpty() && voterCount(node) + 1 < Collections.max(counts.values());
         }
     }
 
-    /// Who leaves votes until enough others do, and nobody's copy goes before the next one is
-    /// whole.
+    /// Keeps a leaving node as a voter until enough others vote, so that no replica is removed
+    /// before its replacement is complete.
     ///
-    /// @param remainingCount how many voters stay
+    /// @param remainingCount the number of voters that are not leaving
     private static @Nullable Change nextReplacementStep(
             List<Integer> leaving, List<Integer> candidates, int remainingCount, int targetVoters) {
         if (remainingCount >= targetVoters) {
@@ -140,7 +144,7 @@ public final class VoterPlan {
         return candidates.isEmpty() ? null : new Change(candidates.getFirst(), true);
     }
 
-    /// Nodes that do not [leave][ClusterMember#isLeaving], in the order of their ids.
+    /// Returns the sorted ids of the nodes that are not [leaving][ClusterMember#isLeaving].
     public static List<Integer> remainingNodes(Collection<ClusterMember> members) {
         return members.stream()
                 .filter(member -> !member.isLeaving())
@@ -149,19 +153,20 @@ public final class VoterPlan {
                 .toList();
     }
 
-    /// Whether those that leave may go, as far as the number of the others goes.
+    /// Whether enough nodes remain for the leaving nodes to be removed.
     public static boolean enoughNodesRemain(Collection<ClusterMember> members) {
         int remainingCount = remainingNodes(members).size();
         return members.stream().allMatch(member -> member.requiredRemainingNodes() <= remainingCount);
     }
 
-    /// How many nodes must stay for one of `nodes` to be replaced: as many may be lost afterwards as before.
+    /// Returns how many nodes must remain when one of `nodes` is replaced, so that the cluster
+    /// tolerates as many failures as before.
     public static int requiredRemainingNodes(int nodes) {
         return nodes < 4 ? nodes : voterCount(nodes);
     }
 
-    /// Voters that may lead: all but those that are [drained][ClusterMember#isDrained], if any
-    /// others are left.
+    /// Returns the voters that are not [drained][ClusterMember#isDrained], or all voters if all are
+    /// drained.
     static List<Integer> eligibleLeaders(Collection<ClusterMember> members, List<Integer> voters) {
         List<Integer> drained =
                 members.stream().filter(ClusterMember::isDrained).map(ClusterMember::node).toList();
@@ -169,13 +174,13 @@ public final class VoterPlan {
         return eligible.isEmpty() ? voters : eligible;
     }
 
-    /// Who is to lead a group: its voters take turns by its number, so that no node leads more than
-    /// one group above another. What a voter that may not lead would have is spread over the
-    /// others, and nothing else changes its place.
+    /// Returns the preferred leader of a group. Leaders are assigned round-robin, so the nodes'
+    /// group counts differ by at most one. The groups of an ineligible voter are spread over the
+    /// others, and no other group moves.
     ///
-    /// @param index of the group among those that are to be spread, from 0 on
-    /// @param voters of the group
-    /// @param eligible those of them that may lead, at least one
+    /// @param index the group's round-robin index, from 0
+    /// @param voters the group's voters
+    /// @param eligible the voters that may lead; at least one
     static int preferredLeader(int index, Collection<Integer> voters, Collection<Integer> eligible) {
         List<Integer> all = voters.stream().sorted().toList();
         int first = all.get(index % all.size());
@@ -183,9 +188,10 @@ public final class VoterPlan {
         return candidates.contains(first) ? first : candidates.get(index / all.size() % candidates.size());
     }
 
-    /// The same where people may have asked for a node that is to lead the group.
+    /// Returns the leader that the operator assigned to the group if it is eligible, else the
+    /// round-robin leader.
     ///
-    /// @param group its id
+    /// @param group the raft group id
     static int preferredLeader(
             int group,
             int index,

@@ -18,15 +18,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Brings the voters and leaders of the groups that are led here to what [VoterPlan] says: one step at a time. One thread.
+/// Reconciles the voters and leaders of the raft groups that this node leads with the [VoterPlan],
+/// one change at a time. Confined to one thread.
 final class VoterReconciler {
 
     private static final Logger LOG = LoggerFactory.getLogger(VoterReconciler.class);
 
-    /// A node that answers for so long has caught up, as a rule, and may lead again.
+    /// A node that has been reachable for this long has normally caught up, and may lead again.
     private static final long STABLE_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /// Before a group is handed over a second time; doubles with each further one.
+    /// The backoff before a second leadership transfer of a group. It doubles with each further
+    /// attempt.
     private static final long TRANSFER_BACKOFF_NANOS = Duration.ofSeconds(10).toNanos();
 
     private static final int MAX_DOUBLINGS = 5;
@@ -37,15 +39,16 @@ final class VoterReconciler {
     private final LeaderFitness fitness;
     private final Clock clock;
 
-    /// Groups of which a voter is being changed.
+    /// The groups with a pending voter change.
     private final Set<Integer> changing = java.util.concurrent.ConcurrentHashMap.newKeySet();
 
     private final Map<Integer, Long> reachableSince = new HashMap<>();
 
-    /// By group: a successor that is slow may not get it, and each attempt costs its clients a moment.
+    /// The transfer backoff by group. A slow successor may fail to take over, and each attempt
+    /// briefly stalls the group's clients.
     private final Map<Integer, TransferBackoff> transferred = new HashMap<>();
 
-    /// @param count of attempts from here since this node led it rightly
+    /// @param count the transfer attempts since this node was last the preferred leader
     private record TransferBackoff(int count, long nextAt) {}
 
     /// The worst recent [ImpairmentFailover#severity] of a node, and when it was last seen.
@@ -68,7 +71,7 @@ final class VoterReconciler {
         this.clock = clock;
     }
 
-    /// Once a second.
+    /// Called once a second.
     void reconcile() {
         ClusterMembers now = members.members();
         if (now.byNode().size() < 2) {
@@ -113,7 +116,7 @@ final class VoterReconciler {
                             : VoterPlan.nextChange(groupMembers, reachable, status.voters());
             boolean removesSelf = change != null && !change.add() && change.node() == groups.nodeId();
             if (removesSelf && !transferred && rebalanceLeader(kind, status, stable, groupMembers)) {
-                // Who leads from here on takes the vote of this node.
+                // The next leader removes this node from the voters.
                 transferred = true;
             } else if (change != null) {
                 changeVoter(status, change, now);
@@ -143,7 +146,8 @@ final class VoterReconciler {
         return voters.stream().filter(voter -> severity(voter) == minSeverity).toList();
     }
 
-    /// Not every node has replicas of queues, and one that still gets what they hold is no use as a voter.
+    /// Returns the reachable nodes whose replica has caught up. Not every node hosts data replicas,
+    /// and one that is still catching up is useless as a voter.
     private Set<Integer> caughtUpNodes(int group, Set<Integer> reachable) {
         Set<Integer> caughtUp = new HashSet<>(groups.followers(group));
         caughtUp.add(groups.nodeId());
@@ -179,18 +183,20 @@ final class VoterReconciler {
                         });
     }
 
-    /// One node leads a group more of a kind where they cannot be even: not the same one of each kind.
+    /// Returns the group's round-robin index. It is shifted by kind, so that the remainder of an
+    /// uneven spread goes to a different node for each kind.
     private static int roundRobinIndex(GroupKind kind, int group) {
         return kind.number(group) - 1 + (kind == GroupKind.QUEUES ? 1 : 0);
     }
 
-    /// True if a group was handed over.
+    /// Transfers the leadership to the preferred leader if necessary. Returns true if it started a
+    /// transfer.
     private boolean rebalanceLeader(
             GroupKind kind, GroupStatus group, Set<Integer> stable, Collection<ClusterMember> members) {
         List<Integer> mayLead = VoterPlan.eligibleLeaders(members, leastImpaired(group.voters()));
         Set<Integer> ready = kind == GroupKind.QUEUES ? caughtUpNodes(group.id(), stable) : stable;
         if (!ready.containsAll(mayLead)) {
-            // Not while somebody is away, or has just come back.
+            // Wait while a node is down or has only just returned.
             return false;
         }
         boolean assigned = members.stream().anyMatch(each -> each.preferredLeaderGroups().contains(group.id()));

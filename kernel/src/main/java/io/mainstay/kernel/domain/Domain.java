@@ -10,47 +10,50 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// One domain on one node.
+/// The lifecycle of one domain on one node.
 ///
 /// ```
-/// machines of each group → the groups run and are served → start, one domain after the other → heads listen → opened … close, the last first
+/// machines (per group) → raft groups run and are served → start (domains in order) → heads listen → onListening … close (reverse order)
 /// ```
-/// Leadership of a group may come and go at any time from [#start] on, and a group with a member here may be led elsewhere.
+/// From [#start] on, this node may gain or lose the leadership of a group at any time. A group with
+/// a replica on this node may be led by another node.
 public interface Domain extends AutoCloseable {
 
-    /// Its name in the overview, as `registry`.
+    /// Returns the domain's name in the overview, such as `registry`.
     String name();
 
-    /// Its state machines in that group; none if it keeps nothing there. Asked once for each group with a member here, before groups run.
+    /// Returns the domain's state machines in a raft group; empty if it stores nothing there.
+    /// Called once for each group with a local replica, before the groups run.
     List<StateMachine<?, ?>> machines(GroupInfo group);
 
-    /// What an earlier release kept in other groups than this one does.
+    /// Returns the state that an earlier release stored in different raft groups.
     default StateMigration movedState() {
         return StateMigration.NONE;
     }
 
-    /// Begins to serve: everything that was acknowledged before is applied. Offers the domain's api to heads and to the domains behind it in the list.
+    /// Starts serving, once all previously acknowledged entries are applied. Registers the domain's
+    /// API for the heads and for the domains that start later.
     ///
-    /// @throws IOException with a sentence for people
+    /// @throws IOException with a user-facing message
     void start(RaftGroups groups) throws IOException, InterruptedException;
 
     /// Runs after [#start] and before any client is served, if the data directory has lost its
-    /// latest changes by a restore or a recovery. Ensures that tokens and ids are not handed out
-    /// again. Durable on return; runs again after a crash.
+    /// latest changes in a restore or a recovery. Ensures that tokens and ids are not issued twice.
+    /// Durable on return; runs again after a crash.
     default void afterRestore() throws IOException, InterruptedException {}
 
-    /// Heads take connections from now on.
+    /// Called once the heads accept connections.
     default void onListening() {}
 
-    /// Registers its figures. Called once, after [#start].
+    /// Registers the domain's metrics. Called once, after [#start].
     default void registerMetrics(MetricRegistry meters) {}
 
-    /// Figures for people, by name, made anew for each call; empty: the overview has none of this domain.
+    /// Returns fresh stats for the overview, by name. If empty, the overview omits this domain.
     default Map<String, Object> overview() {
         return Map.of();
     }
 
-    /// Ends what it started. The groups still run; heads have stopped.
+    /// Stops everything that the domain started. The raft groups still run; the heads have stopped.
     @Override
     void close();
 }

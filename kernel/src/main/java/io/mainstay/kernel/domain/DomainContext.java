@@ -8,12 +8,13 @@ import io.mainstay.platform.Platform;
 
 import java.util.function.Supplier;
 
-/// What a domain gets from its node.
+/// The dependencies that a node provides to a domain.
 ///
-/// @param settings of the whole node
-/// @param services what domains offer each other and heads
-/// @param placement which group holds what
-/// @param groups asked from [Domain#start] on, not before: they are made with the machines of all domains
+/// @param settings the settings of the whole node
+/// @param services the APIs that domains provide to each other and to heads
+/// @param placement the mapping from names to raft groups
+/// @param groups available from [Domain#start] on, since the groups are created with the state
+///     machines of all domains
 public record DomainContext(
         SettingValues settings,
         Platform platform,

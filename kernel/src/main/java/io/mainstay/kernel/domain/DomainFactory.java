@@ -6,19 +6,20 @@ import io.mainstay.common.setting.SettingValues;
 
 import java.util.List;
 
-/// Makes a domain of a node. The server has a list of these and knows no more of any of them.
+/// Creates one domain of a node. The server has a list of factories and knows nothing else about
+/// the domains.
 public interface DomainFactory {
 
-    /// Its own keys.
+    /// Returns the domain's configuration keys.
     default List<Setting> settings() {
         return List.of();
     }
 
-    /// What is wrong with values that are right each for itself. Reads no files.
+    /// Returns the conflicts between values that are individually valid. Reads no files.
     default List<SettingViolation> check(SettingValues values) {
         return List.of();
     }
 
-    /// Makes the domain; nothing runs yet.
+    /// Creates the domain without starting it.
     Domain open(DomainContext context);
 }

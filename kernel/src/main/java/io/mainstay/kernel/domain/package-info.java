@@ -1,4 +1,5 @@
-/// How a domain comes into a node: its state machines in the raft groups, its start, its api for heads. Start with [DomainFactory].
+/// The interfaces through which a domain plugs into a node: its state machines, its startup, and
+/// its API for protocol heads. Start with [DomainFactory].
 @NullMarked
 package io.mainstay.kernel.domain;
 

@@ -5,19 +5,21 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// What is to run once a group has applied enough, in the order in which it came. Any thread adds; the apply thread runs, or whoever ends the group.
+/// Tasks that run, in submission order, once the group has applied a given offset. Any thread may
+/// add tasks. The apply thread runs them; the thread that stops the group fails them.
 final class ApplyTaskQueue {
 
     private final Queue<Task> waiting = new ConcurrentLinkedQueue<>();
     private final BiConsumer<String, Runnable> guard;
 
-    /// @param guard runs what somebody else gave us, given what it is for the log
+    /// @param guard runs a caller's callback and contains its exceptions; the string describes the
+    ///     callback in the log
     ApplyTaskQueue(BiConsumer<String, Runnable> guard) {
         this.guard = guard;
     }
 
-    /// @param offset that has to be applied before, -1 for none
-    /// @param onFailure told why instead, if that does not happen in this process
+    /// @param offset the offset that must be applied first, or -1 for none
+    /// @param onFailure receives the reason if this process will never apply that offset
     void add(long offset, Runnable action, Consumer<String> onFailure) {
         waiting.add(new Task(offset, action, onFailure));
     }
@@ -26,7 +28,7 @@ final class ApplyTaskQueue {
         return waiting.isEmpty();
     }
 
-    /// Runs what has become due.
+    /// Runs the tasks whose offset is applied.
     void runDue(long applied) {
         for (int i = waiting.isEmpty() ? 0 : waiting.size(); i > 0; i--) {
             Task task = waiting.poll();

@@ -9,19 +9,19 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.concurrent.CancellationException;
 
-/// A snapshot that a thread of its own writes while the group applies more.
+/// A snapshot that a background thread writes while the group continues to apply entries.
 ///
-/// @see StateMachine#frozen
+/// @see StateMachine#frozenState
 final class AsyncSnapshot {
 
     final OffsetAndEpoch id;
     final long timeMs;
     final long entryBytes;
 
-    /// Bytes of the log since the snapshot before it.
+    /// Log bytes since the previous snapshot.
     final long logBytes;
 
-    /// See [StateMachineSet#payloadsNeededFrom], at its moment.
+    /// The value of [StateMachineSet#payloadsNeededFrom] at the snapshot's offset.
     final long payloadsFrom;
 
     private volatile boolean cancelled;
@@ -38,7 +38,7 @@ final class AsyncSnapshot {
         this.payloadsFrom = payloadsFrom;
     }
 
-    /// @param onDone runs on the writer's thread at the end
+    /// @param onDone runs on the writer thread when it finishes
     void start(Threads threads, String group, SnapshotStore snapshots, FrozenState state, Runnable onDone) {
         writer =
                 threads.start(
@@ -73,9 +73,9 @@ final class AsyncSnapshot {
         return done;
     }
 
-    /// Once it is done: bytes of the state.
+    /// Returns the size of the state. Valid once [#isDone].
     ///
-    /// @throws IOException if it could not be written
+    /// @throws IOException if the write failed
     long stateBytes() throws IOException {
         switch (failure) {
             case null -> {
@@ -88,12 +88,12 @@ final class AsyncSnapshot {
         }
     }
 
-    /// Ends it as soon as may be.
+    /// Asks the writer to stop as soon as possible.
     void cancel() {
         cancelled = true;
     }
 
-    /// The same, and waits for it. Any thread.
+    /// Cancels the writer and waits for it. Any thread.
     void cancelAndJoin() {
         cancel();
         Threads.Handle running = writer;

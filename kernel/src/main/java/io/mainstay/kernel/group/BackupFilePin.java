@@ -6,10 +6,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Lets one reader at a time copy the files of a node that runs: while they are kept no snapshot is taken, so that nothing becomes useless that a snapshot names, and
-/// the journal gives up no segment.
+/// Pins the files of a running node, so that one backup at a time can copy them. While they are
+/// pinned, no snapshot starts, so every file that a snapshot refers to remains valid. The journal
+/// deletes no segment either.
 ///
-/// A snapshot that was under way may still come, with all that it needs, and take the place of the one before it.
+/// A snapshot that was already in progress may still complete, with all its files, and replace the
+/// previous one.
 final class BackupFilePin {
 
     private final Journal journal;
@@ -17,7 +19,7 @@ final class BackupFilePin {
     private final WorkSignal applySignal;
     private final AtomicBoolean inUse = new AtomicBoolean();
 
-    /// Changed between two turns of the apply thread.
+    /// Set between two iterations of the apply thread.
     private volatile boolean pinned;
 
     BackupFilePin(Journal journal, WorkSignal driverSignal, WorkSignal applySignal) {
@@ -30,9 +32,10 @@ final class BackupFilePin {
         return pinned;
     }
 
-    /// Returns when no snapshot is being taken any more; closing the answer ends it. Any thread but the kernel's own.
+    /// Pins the files until the result is closed. No new snapshot starts after this returns. Do not
+    /// call it on a kernel thread.
     ///
-    /// @throws IOException if somebody reads them already
+    /// @throws IOException if another backup has pinned them
     Closeable pin() throws IOException {
         if (!inUse.compareAndSet(false, true)) {
             throw new IOException("a backup of this node is already in progress");

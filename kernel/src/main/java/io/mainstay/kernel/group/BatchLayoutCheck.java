@@ -12,13 +12,13 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 
-/// Whether a batch whose bytes are damaged still says how its entries lie in it.
+/// Checks whether a corrupt batch still has intact framing, so that its entries can be located.
 final class BatchLayoutCheck {
 
     private BatchLayoutCheck() {}
 
-    /// True if all that is not an entry's content is as the journal's own record of the batch says, and the entries fill the batch: lengths that were
-    /// hit do not add up.
+    /// Returns true if the batch header matches the journal's record header and the entries exactly
+    /// fill the batch. Corrupt entry lengths would not add up.
     static boolean isIntact(ByteBuffer batch, long baseOffset, long lastOffset, int epoch) {
         try {
             Iterator<MutableRecordBatch> batches =

@@ -4,28 +4,28 @@ import org.apache.kafka.common.memory.MemoryPool;
 
 import java.nio.ByteBuffer;
 
-/// Memory for the batches that a group's engine makes: a new buffer for each, as large as the batch
-/// will be, because [JournalRaftLog] keeps it as it is. A pool would want its buffers back, and
-/// each batch would be copied out of them. Driver thread.
+/// Allocates the buffers for the raft engine's batches. Each batch gets a new buffer of its
+/// expected size, because [JournalRaftLog] keeps the buffer. Reusing buffers would cost a copy of
+/// every batch. Confined to the driver thread.
 final class BatchMemoryPool implements MemoryPool {
 
-    /// Of the engine's own control records, of which the largest names all voters.
+    /// Buffer size for the engine's control records. The largest of them lists all voters.
     private static final int CONTROL_BYTES = 16 << 10;
 
-    /// In front of the entries.
+    /// Size of the batch header that precedes the entries.
     private static final int HEADER_BYTES = 64;
 
-    /// What the engine writes around an entry, at most.
+    /// Max bytes of framing that the engine adds to an entry.
     private static final int ENTRY_OVERHEAD_BYTES = 24;
 
     private int nextBatchBytes = CONTROL_BYTES;
 
-    /// The next batch has so many entries, of so many bytes together.
+    /// Sizes the next buffer for the given number of entries and their total bytes.
     void sizeNextBatch(int entries, int bytes) {
         nextBatchBytes = HEADER_BYTES + entries * ENTRY_OVERHEAD_BYTES + bytes;
     }
 
-    /// The next batch is one of the engine's own.
+    /// Sizes the next buffer for one of the engine's control batches.
     void sizeNextControlBatch() {
         nextBatchBytes = CONTROL_BYTES;
     }
@@ -37,7 +37,7 @@ final class BatchMemoryPool implements MemoryPool {
 
     @Override
     public void release(ByteBuffer buffer) {
-        // The log has it.
+        // The log keeps the buffer.
     }
 
     @Override

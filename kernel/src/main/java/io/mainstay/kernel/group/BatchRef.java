@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// One batch of a group's log: where its bytes are. The bytes of the log's tail are kept in memory until they were applied.
+/// The location of one batch of a raft log in the journal. Batches at the tail of the log also keep
+/// their bytes in memory until they are applied.
 final class BatchRef {
 
     final long baseOffset;

@@ -4,21 +4,23 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 
-/// The batches of a log, in the order of their offsets. One thread changes it, any may look beside it.
+/// The index of a raft log's batches, in offset order. One thread writes; any thread may read
+/// concurrently.
 ///
-/// A batch that was applied is four numbers and no object: a log of single messages has tens of thousands of batches between two snapshots, and each
-/// collection would have to copy those that came since the one before.
+/// An applied batch is stored as four longs instead of an object. A log of single messages has tens
+/// of thousands of batches between two snapshots, and each garbage collection would have to copy
+/// all that were added since the previous one.
 final class BatchTable {
 
-    /// Batches that share their arrays.
+    /// Number of batches in one page.
     private static final int PAGE_SIZE = 256;
 
-    /// Runs that follow one another, each but the last full. Replaced, never changed.
+    /// Consecutive pages, all full except the last. Copy-on-write.
     private static final class PageList {
 
         final Page[] all;
 
-        /// How many batches of the first run the log does not have any more.
+        /// Number of batches in the first page that were deleted from the log.
         final int deleted;
 
         PageList(Page[] all, int deleted) {
@@ -43,7 +45,7 @@ final class BatchTable {
         return pages.all.length == 0;
     }
 
-    /// Adds one behind all others.
+    /// Appends a batch.
     void add(BatchRef batch) {
         PageList current = pages;
         if (current.all.length > 0 && current.last().size < PAGE_SIZE) {
@@ -57,7 +59,7 @@ final class BatchTable {
         pages = new PageList(more, current.deleted);
     }
 
-    /// The first batch that ends at `offset` or behind it, or `null`.
+    /// Returns the first batch that ends at or after `offset`, or `null`.
     @Nullable BatchRef ceiling(long offset) {
         PageList current = pages;
         int in = pageIndexOf(current, offset);
@@ -72,7 +74,7 @@ final class BatchTable {
         return ceiling(Long.MIN_VALUE);
     }
 
-    /// The first batch of control records that ends at `offset` or behind it, or `null`.
+    /// Returns the first control batch that ends at or after `offset`, or `null`.
     @Nullable BatchRef nextControlBatch(long offset) {
         PageList current = pages;
         int in = pageIndexOf(current, offset);
@@ -91,7 +93,8 @@ final class BatchTable {
         return null;
     }
 
-    /// The batch was applied: its bytes are read from the journal from now on. Apply thread, in order.
+    /// Evicts an applied batch from memory; later reads go to the journal. Called by the apply
+    /// thread, in offset order.
     void onApplied(BatchRef batch) {
         batch.evictBytes();
         PageList current = pages;
@@ -101,7 +104,7 @@ final class BatchTable {
         }
     }
 
-    /// Removes the batches that end at `offset` or behind it.
+    /// Removes the batches that end at or after `offset`.
     void truncateFrom(long offset) {
         PageList current = pages;
         int in = pageIndexOf(current, offset);
@@ -112,7 +115,7 @@ final class BatchTable {
         boolean whole = at == current.firstIndex(in);
         Page[] left = Arrays.copyOf(current.all, whole ? in : in + 1);
         if (!whole) {
-            // Whoever reads the run goes on to see what was there.
+            // Copy the page, so that concurrent readers still see its old content.
             left[in] = current.all[in].prefix(at);
         }
         pages = left.length == 0 ? NONE : new PageList(left, current.deleted);
@@ -134,7 +137,7 @@ final class BatchTable {
         pages = NONE;
     }
 
-    /// The first run with a batch that ends at `offset` or behind it, or -1.
+    /// Returns the index of the first page with a batch that ends at or after `offset`, or -1.
     private static int pageIndexOf(PageList pages, long offset) {
         int low = 0;
         int high = pages.all.length - 1;
@@ -142,7 +145,7 @@ final class BatchTable {
             return -1;
         }
         if (high > 0 && pages.all[high - 1].lastOffset() < offset) {
-            // Who appends and who applies look here.
+            // Fast path: appends and applies use the last page.
             return high;
         }
         while (low < high) {
@@ -156,18 +159,18 @@ final class BatchTable {
         return low;
     }
 
-    /// Numbers of up to [#PAGE_SIZE] batches. They are written before `size`, which makes them
-    /// visible.
+    /// The fields of up to [#PAGE_SIZE] batches. They are written before `size`, which publishes
+    /// them.
     private static final class Page {
 
         private final long[] baseOffsets = new long[PAGE_SIZE];
         private final long[] lastOffsets = new long[PAGE_SIZE];
         private final long[] recordEnds = new long[PAGE_SIZE];
 
-        /// Epoch (32 bits), whether it is of control records (1), bytes (31).
+        /// Epoch (32 bits), control flag (1 bit), size in bytes (31 bits).
         private final long[] attributes = new long[PAGE_SIZE];
 
-        /// Those whose bytes are in memory; `null` when there will be none.
+        /// The batches whose bytes are in memory; `null` once the whole page is applied.
         private volatile BatchRef @Nullable [] inMemory = new BatchRef[PAGE_SIZE];
 
         private volatile int size;
@@ -193,7 +196,8 @@ final class BatchTable {
             return (attributes[at] & 1L << 31) != 0;
         }
 
-        /// The first from `from` on that ends at `offset` or behind it; there is one.
+        /// Returns the first index, starting at `from`, whose batch ends at or after `offset`. Such
+        /// a batch must exist.
         int ceiling(long offset, int from) {
             int low = from;
             int high = size - 1;
@@ -227,7 +231,7 @@ final class BatchTable {
         void onApplied(long lastOffset, int from) {
             int at = ceiling(lastOffset, from);
             BatchRef[] cachedBatches = inMemory;
-            // The log may have begun anew at a snapshot meanwhile.
+            // The log may have been reset to a snapshot meanwhile.
             if (cachedBatches != null && lastOffsets[at] == lastOffset) {
                 cachedBatches[at] = null;
                 if (at == PAGE_SIZE - 1) {
@@ -236,7 +240,7 @@ final class BatchTable {
             }
         }
 
-        /// The same without what stands at `end` and behind it.
+        /// Returns a copy with only the batches before index `end`.
         Page prefix(int end) {
             Page part = new Page();
             for (int at = 0; at < end; at++) {

@@ -5,10 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Lets a node ask others for what is large, piece by piece: no frame of a raft group waits behind it.
+/// A request/response link for bulk transfers between nodes, one chunk per request. Raft frames
+/// never queue behind it.
 public interface BulkLink {
 
-    /// The most bytes of an answer.
+    /// Max bytes of a response.
     int MAX_RESPONSE_BYTES = (1 << 20) + 4_096;
 
     /// The link of a node that has no peers.
@@ -24,15 +25,16 @@ public interface BulkLink {
                 public void setHandler(Handler handler) {}
             };
 
-    /// Asks `node`. Any thread; never blocks. The answer, or a failure within some seconds, comes on any thread.
+    /// Sends a request to `node`. Any thread; never blocks. The result completes on an arbitrary
+    /// thread, with the response or, within a few seconds, with a failure.
     CompletionStage<ByteBuffer> request(int node, ByteBuffer request);
 
-    /// Says who answers on this node. Once, before anybody asks.
+    /// Sets the handler for incoming requests. Called once, before the first request.
     void setHandler(Handler handler);
 
-    /// Answers other nodes.
+    /// Handles requests from other nodes.
     interface Handler {
-        /// `node` asks. Returns at once; whatever takes time is done elsewhere.
+        /// Handles a request from `node`. Must not block: slow work belongs on another thread.
         CompletionStage<ByteBuffer> onRequest(int node, ByteBuffer request);
     }
 }

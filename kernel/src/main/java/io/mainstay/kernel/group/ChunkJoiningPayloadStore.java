@@ -9,7 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The bodies of a group over its rebuilds, each of which makes new ones. Joins the chunks of large bodies.
+/// The [PayloadStore] that domains use. Joins the chunks of large payloads, and delegates to the
+/// group's current store, which each rebuild replaces.
 record ChunkJoiningPayloadStore(Supplier<PayloadStore> delegate, LargeCommands layout) implements PayloadStore {
 
     @Override

@@ -15,13 +15,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// The way of a domain's commands into one raft group, and of the machine's replies back: one proposal under way, and what arrives until the next [GroupCommit] behind it
-/// is the next. So a single change goes at once, and a storm goes in batches. Order is kept. Thread-safe.
+/// Batches a domain's commands into proposals for one raft group, and returns the state machine's
+/// replies to the callers. Thread-safe.
+///
+/// One proposal is in flight at a time. Commands that arrive until the next [GroupCommit] after it
+/// form the next proposal. So a single command is proposed immediately, and a burst is batched.
+/// Order is preserved.
 ///
 /// A command may have up to [#maxCommandBytes] bytes. One that does not fit an entry goes into the
 /// log as a [large command][LargeCommands], and the state machine decodes it like any other.
 ///
-/// @param <R> what the machine replies
+/// @param <R> the state machine's reply type
 public final class CommandBatcher<R> {
     private static final Logger LOG = LoggerFactory.getLogger(CommandBatcher.class);
 
@@ -31,13 +35,13 @@ public final class CommandBatcher<R> {
 
     private static final ByteBuffer NO_HEAD = ByteBuffer.allocate(0);
 
-    /// Of a proposal whose memory is used again.
+    /// Min size of a proposal whose buffer is reused.
     private static final int MIN_REUSED_BUFFER_BYTES = 4 << 10;
 
-    /// For the proposal that is under way and the one that is open.
+    /// One buffer for the in-flight proposal and one for the open proposal.
     private static final int MAX_SPARE_BUFFERS = 2;
 
-    /// Commands that go to the log together, and who waits for each.
+    /// Commands that are proposed together, with the callback of each.
     private static final class Batch<R> {
         private final Mode mode;
         private final List<Consumer<R>> done = new ArrayList<>();
@@ -45,7 +49,7 @@ public final class CommandBatcher<R> {
         private final Proposal proposal;
         private int bytes;
 
-        /// How much of it the group commit knows of.
+        /// The commands and bytes already reported to the group commit.
         private int reportedCommands;
 
         private int reportedBytes;
@@ -56,8 +60,9 @@ public final class CommandBatcher<R> {
         }
     }
 
-    /// Commands of which none may happen unless all before it have: those of a client that sends the next without waiting for an answer. When one is not applied, all behind it
-    /// are refused, and so is whatever shares a proposal with them.
+    /// A sequence of commands in which each may be applied only if all earlier ones were, such as
+    /// those of a client that pipelines its requests. If one is not applied, all later ones are
+    /// rejected, along with any command that shares a proposal with them.
     public static final class Chain {
         private volatile boolean broken;
     }
@@ -67,25 +72,26 @@ public final class CommandBatcher<R> {
                     ProposalOutcome.Reason.UNAVAILABLE,
                     "Write rejected because an earlier pipelined write failed; retry.");
 
-    /// Into the log. One proposal holds commands of one way, because the group takes or refuses it as a whole.
+    /// Selects the [RaftGroup] method for a proposal. All commands of a proposal have the same
+    /// mode, because the group accepts or rejects it as a whole.
     private enum Mode {
-        /// Through whoever leads.
+        /// Forwarded to the leader.
         SUBMIT,
-        /// As above, also when the disk is full.
+        /// Forwarded to the leader, and accepted even if the disk is full.
         SUBMIT_FREEING,
-        /// As above, but only if this node leads.
+        /// Accepted only if this node is the leader, even if the disk is full.
         PROPOSE_FREEING,
-        /// Only if this node leads, and not when the disk is full.
+        /// Accepted only if this node is the leader and the disk is not full.
         PROPOSE
     }
 
-    /// What a domain answers where there is no reply of its machine.
+    /// Creates the domain's reply when the state machine did not produce one.
     public interface FailureReplyFactory<R> {
 
-        /// The command is not in the log and never will be; trying again is safe.
+        /// The command is not in the log and never will be; a retry is safe.
         R rejected(ProposalOutcome.Rejected rejected);
 
-        /// It may or may not have happened.
+        /// The command may or may not have been applied.
         R unknown(String message);
     }
 
@@ -93,13 +99,13 @@ public final class CommandBatcher<R> {
     private final MachineId machine;
     private final FailureReplyFactory<R> failures;
 
-    /// Proposals that wait, of which the last is open for more. Guarded by itself.
+    /// Queued proposals; the last one accepts more commands. Guarded by itself.
     private final ArrayDeque<Batch<R>> waiting = new ArrayDeque<>();
 
-    /// Bytes of the last one that left: the next ones are likely to be as large. Guarded by `waiting`.
+    /// Size of the last proposal, as an estimate for the next one. Guarded by `waiting`.
     private int expectedBytes;
 
-    /// Memory of large proposals that were applied, for the next ones. Guarded by `waiting`.
+    /// Buffers of applied large proposals, kept for reuse. Guarded by `waiting`.
     private final ArrayDeque<ByteBuffer> spareBuffers = new ArrayDeque<>(MAX_SPARE_BUFFERS);
 
     private final PendingBytesLimiter pending;
@@ -109,7 +115,8 @@ public final class CommandBatcher<R> {
     /// Guarded by `waiting`.
     private boolean inFlight;
 
-    /// @param maxPendingBytes of commands that wait or are under way; more are refused
+    /// @param maxPendingBytes max bytes of queued and in-flight commands; further commands are
+    ///     rejected
     public CommandBatcher(
             RaftGroup group, MachineId machine, long maxPendingBytes, FailureReplyFactory<R> failures) {
         this.group = group;
@@ -119,15 +126,17 @@ public final class CommandBatcher<R> {
         this.pending = new PendingBytesLimiter(maxPendingBytes);
     }
 
-    /// For what clients ask for: it happens whoever leads the group, see [RaftGroup#submit]. Never blocks. `done` is called once, on the group's apply or driver thread or on this one; the machine's views show the change then.
+    /// Submits a client's command through the current leader, see [RaftGroup#submit]. Never blocks.
+    /// `done` is called once, on the apply thread, the driver thread or the calling thread. The
+    /// state machine's views include the change by then.
     ///
-    /// @param level of the command's form
-    /// @param freeing takes away rather than adds, so it is taken when the disk is full
+    /// @param level the format level of the command's encoding
+    /// @param freeing whether the command frees space, so that it is accepted when the disk is full
     public void submit(int level, ByteBuffer command, boolean freeing, Consumer<R> done) {
         add(level, command, freeing ? Mode.SUBMIT_FREEING : Mode.SUBMIT, done);
     }
 
-    /// As [#submit(int,ByteBuffer,boolean,Consumer)], behind the others of its chain.
+    /// Like [#submit(int,ByteBuffer,boolean,Consumer)], but as the next command of `chain`.
     public void submit(
             Chain chain, int level, ByteBuffer command, boolean freeing, Consumer<R> done) {
         if (chain.broken) {
@@ -138,31 +147,33 @@ public final class CommandBatcher<R> {
         }
     }
 
-    /// For who can hold its clients back in place of having them refused: whether a command is
-    /// welcome now.
+    /// Returns whether the batcher has capacity for a command. Lets a caller apply backpressure to
+    /// its clients instead of having their commands rejected.
     ///
-    /// @param onCapacity runs once when it is again, if this says no; on the group's apply or
-    ///     driver thread, or on one that asks
+    /// @param onCapacity if the result is false, runs once when there is capacity again: on the
+    ///     apply thread, the driver thread or another caller of this method
     public boolean hasCapacity(Runnable onCapacity) {
         return pending.hasCapacity(onCapacity);
     }
 
-    /// For what the node decides by itself because it leads the group, and what only takes away: refused if another one leads by now, which may know better.
+    /// Proposes a command that this node generated as the leader and that only frees space.
+    /// Rejected if another node is the leader by now, since the decision may be stale.
     public void proposeFreeing(int level, ByteBuffer command, Consumer<R> done) {
         add(level, command, Mode.PROPOSE_FREEING, done);
     }
 
-    /// For what the node decides by itself because it leads the group, and what takes room: refused if another one leads by now, or the disk is full.
+    /// Proposes a command that this node generated as the leader and that uses space. Rejected if
+    /// another node is the leader by now, or if the disk is full.
     public void propose(int level, ByteBuffer command, Consumer<R> done) {
         add(level, command, Mode.PROPOSE, done);
     }
 
-    /// As [#submit(int,ByteBuffer,boolean,Consumer)], for a command that is large: it is written
-    /// where the log takes it from, which spares a copy.
+    /// Like [#submit(int,ByteBuffer,boolean,Consumer)], but encodes the command directly into the
+    /// proposal's buffer, which saves a copy of a large command.
     ///
-    /// @param bytes of the command
-    /// @param writer writes so many bytes into the buffer that it gets, at once and without an
-    ///     error: others wait
+    /// @param bytes the size of the command
+    /// @param writer writes exactly that many bytes into the given buffer. It must not block or
+    ///     throw, because other callers wait for it
     public void submit(int level, int bytes, Consumer<ByteBuffer> writer, Consumer<R> done) {
         add(level, bytes, writer, Mode.SUBMIT, null, done);
     }
@@ -173,13 +184,12 @@ public final class CommandBatcher<R> {
         return group.acceptsLargeCommands() ? LargeCommands.MAX_BYTES : MAX_SMALL_COMMAND_BYTES;
     }
 
-    /// Submits a large command whose body stays in the journal: no member loads it to apply the
+    /// Submits a large command whose payload stays in the journal: no replica loads it to apply the
     /// command, see [StateMachine#decodeWithPayload].
     ///
     /// @param head at most [LargeCommands#MAX_HEAD_BYTES]; copied
-    /// @param payload called at once if there is memory for `payloadBytes`, else never; nobody may
-    ///     change
-    ///     the buffer that it returns afterwards
+    /// @param payload called immediately if there is memory for `payloadBytes`, else never; the
+    ///     returned buffer must not be modified afterwards
     public void submitWithPayload(
             int level,
             ByteBuffer head,
@@ -189,8 +199,9 @@ public final class CommandBatcher<R> {
         addLarge(level, head, true, payloadBytes, payload, Mode.SUBMIT, null, done);
     }
 
-    /// As [#submitWithPayload], under the conditions of [#propose]. For background work that writes
-    /// one body at a time: it is never rejected for lack of memory, so clients cannot starve it.
+    /// Like [#submitWithPayload], under the conditions of [#propose]. Meant for background work
+    /// that writes one payload at a time: it is never rejected for lack of memory, so clients
+    /// cannot starve it.
     public void proposeWithPayload(int level, ByteBuffer head, ByteBuffer payload, Consumer<R> done) {
         addLarge(level, head, true, payload.remaining(), () -> payload, Mode.PROPOSE, null, done);
     }
@@ -320,7 +331,7 @@ public final class CommandBatcher<R> {
         } while (merged != 0);
     }
 
-    /// Tells the group commit what is ready. One thread at a time.
+    /// Reports the next proposal's commands to the group commit. One thread at a time.
     private void offerNext() {
         boolean joins;
         int commands;
@@ -333,7 +344,7 @@ public final class CommandBatcher<R> {
             joins = next.reportedCommands == 0;
             commands = next.done.size() - next.reportedCommands;
             next.reportedCommands += commands;
-            // One that takes nothing more has nothing to wait for.
+            // A proposal that accepts no more commands has no reason to linger.
             bytes = waiting.size() > 1 ? Proposal.MAX_BYTES : next.bytes - next.reportedBytes;
             next.reportedBytes = next.bytes;
         }
@@ -380,7 +391,8 @@ public final class CommandBatcher<R> {
         group.groupCommit().onRepliesSent();
         synchronized (waiting) {
             inFlight = false;
-            // After any other outcome the log may still want its bytes.
+            // Reuse the buffer only if the proposal was applied: otherwise the log may still read
+            // it.
             if (outcome instanceof ProposalOutcome.Applied
                     && batch.bytes >= MIN_REUSED_BUFFER_BYTES
                     && spareBuffers.size() < MAX_SPARE_BUFFERS) {
@@ -394,12 +406,13 @@ public final class CommandBatcher<R> {
         try {
             done.accept(outcome);
         } catch (RuntimeException e) {
-            // One caller's fault must not keep the answers from the others.
+            // An exception in one callback must not keep the other callers from getting their
+            // replies.
             LOG.warn("Callback for reply {} failed", outcome, e);
         }
     }
 
-    @SuppressWarnings("unchecked") // what the machine replies
+    @SuppressWarnings("unchecked") // R is the state machine's reply type
     private R replyOf(ProposalOutcome outcome, int index) {
         return switch (outcome) {
             case ProposalOutcome.Applied applied -> (R) applied.replies().get(index);

@@ -7,55 +7,58 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Lets commands wait for others while many clients write.
+/// Delays a group commit to collect more commands while many clients write, like Kafka's
+/// `linger.ms` but adaptive.
 ///
-/// A commit costs as much processor time as some twenty small commands, and a quick disk is done before a third client has asked. So the pace learns how many commands
-/// a commit can have, and waits until they are there:
+/// A commit costs as much CPU time as about twenty small commands, and a fast disk finishes a sync
+/// before a third client has sent its command. So this class learns a target number of commands per
+/// commit, and lingers until the target is reached:
 ///
-/// | a commit | the next one waits for |
+/// | last commit | next target |
 /// |---|---|
-/// | had a seventh more commands than it waited for | one more |
-/// | waited for its whole time in vain, after eight that did not | as many: somebody was held up |
-/// | waited in vain otherwise | half as many |
-/// | came after a pause | nobody |
+/// | exceeded the target by a seventh | one more |
+/// | timed out, after eight that did not | unchanged: a client probably stalled |
+/// | timed out otherwise | halved |
+/// | followed an idle period | zero |
 ///
-/// One or two commands at a time never make it wait, nor does a single burst. It never waits for more than seven eighths of what a commit has had, so some clients are at work while the
-/// others are served. Linux' ext4 and MariaDB gather their commits for the same reason.
+/// One or two concurrent commands never cause a delay, nor does a single burst. The target never
+/// exceeds seven eighths of an observed commit, so some clients keep working while the others are
+/// served. Linux's ext4 and MariaDB batch their commits for the same reason.
 final class CommitLinger implements GroupCommit {
 
-    /// With so many a commit is a small part of what they cost.
+    /// Max target. At this size the commit is a small part of the commands' total cost.
     private static final int MAX_TARGET_COMMANDS = 64;
 
     private static final int TARGET_BYTES = 512 << 10;
 
-    /// After so long without a commit nothing is known of who writes.
+    /// Idle time after which the target is reset, because the load is unknown again.
     private static final long IDLE_RESET_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /// After so many commits that had what they waited for, one that has not says nothing.
+    /// Number of consecutive commits that must reach the target before a single timeout is ignored.
     private static final int STEADY_COMMITS = 8;
 
     private final Clock clock;
     private final Runnable wakeDriver;
 
-    // All below is guarded by this object.
+    // All fields below are guarded by `this`.
     private long maxDelayNanos = RaftGroups.DEFAULT_COMMIT_DELAY.toNanos();
     private List<Runnable> joined = new ArrayList<>();
     private int commands;
     private long bytes;
     private int target;
 
-    /// When the first of those joined who wait.
+    /// The time at which the oldest waiting proposer joined.
     private long firstAt;
 
     private long lastCommitAt;
 
-    /// Commits in a row that had what they waited for, up to [#STEADY_COMMITS].
+    /// Consecutive commits that reached the target, up to [#STEADY_COMMITS].
     private int steady;
 
-    /// Clients were answered since the driver asked last.
+    /// Whether clients got replies since the last call of [#nanosUntilExpected].
     private boolean repliesSent;
 
-    /// See [#nanosUntilExpected]; in the past if the driver does not come by itself.
+    /// See [#nanosUntilExpected]; in the past if the driver has no wake-up scheduled.
     private long expectedAt;
 
     private boolean closed;
@@ -67,7 +70,7 @@ final class CommitLinger implements GroupCommit {
         this.expectedAt = lastCommitAt;
     }
 
-    /// @param maxDelay that a command waits for others; zero: none does
+    /// @param maxDelay max time that a command lingers; zero disables lingering
     synchronized void setMaxDelay(Duration maxDelay) {
         maxDelayNanos = maxDelay.toNanos();
     }
@@ -122,8 +125,8 @@ final class CommitLinger implements GroupCommit {
         return commands >= target || bytes >= TARGET_BYTES;
     }
 
-    /// Nanoseconds until [#commitIfDue] has something to do: 0 or less if it has, `Long.MAX_VALUE`
-    /// if nothing waits.
+    /// Returns the nanoseconds until a commit is due: 0 or less if it is due now, `Long.MAX_VALUE`
+    /// if no command waits.
     synchronized long nanosUntilDue() {
         if (joined.isEmpty()) {
             return Long.MAX_VALUE;
@@ -131,9 +134,9 @@ final class CommitLinger implements GroupCommit {
         return isTargetReached() ? 0 : firstAt + maxDelayNanos - clock.nanoTime();
     }
 
-    /// As [#nanosUntilDue], for a driver that is certain to have a turn by then. After a crowd was
-    /// answered that is soon, so the first who comes back need not wake it just to have it keep the
-    /// time.
+    /// Like [#nanosUntilDue], for a driver that promises to run by then. Right after replies to
+    /// many clients, this schedules an early wake-up. The first client to send its next command
+    /// then need not wake the driver just to start the timer.
     synchronized long nanosUntilExpected() {
         long now = clock.nanoTime();
         if (repliesSent && target > 1) {
@@ -143,7 +146,8 @@ final class CommitLinger implements GroupCommit {
         return joined.isEmpty() && expectedAt - now > 0 ? expectedAt - now : nanosUntilDue();
     }
 
-    /// Has what waits proposed, if it is due; returns whether it was. The driver, before its engines have their turn.
+    /// Proposes the waiting commands if a commit is due, and returns whether it was. The driver
+    /// calls this before it polls the engines.
     boolean commitIfDue() {
         List<Runnable> due;
         synchronized (this) {
@@ -181,7 +185,8 @@ final class CommitLinger implements GroupCommit {
         return due;
     }
 
-    /// The driver has no more turns: everything is proposed at once, and so refused.
+    /// Stops lingering because the driver has stopped. All commands are proposed immediately, and
+    /// are therefore rejected.
     void close() {
         List<Runnable> due;
         synchronized (this) {

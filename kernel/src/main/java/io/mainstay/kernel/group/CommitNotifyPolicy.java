@@ -2,16 +2,20 @@ package io.mainstay.kernel.group;
 
 import java.util.concurrent.TimeUnit;
 
-/// How soon a follower wants to hear that the last batch of its log is committed.
+/// Decides how long the leader may delay notifying this follower of a new high watermark.
 ///
-/// A leader tells it at once, which is a second question and answer for each batch; it may come with the next batch instead. Queues are served by their leader, so their followers
-/// always wait for that. Those of other groups are read, and wait only while batch follows batch. Driver thread only.
+/// An immediate notification costs a second fetch round trip for each batch; a delayed one can be
+/// piggybacked on the next batch. Data groups are served by their leader, so their followers always
+/// accept the delay. Followers of other groups serve reads, and accept it only while batches arrive
+/// back to back. Confined to the driver thread.
 final class CommitNotifyPolicy {
 
     private static final int DATA_GROUP_DELAY_MS = 20;
     private static final int BUSY_DELAY_MS = 5;
 
-    /// So many batches in a row make a group busy. Where the next one comes only when this follower has told its clients, as with a lock that is handed on, one of so many is late.
+    /// Number of back-to-back batches after which a group counts as busy. If the next batch depends
+    /// on this follower notifying its clients, as in a lock handover, one in this many batches is
+    /// delayed.
     private static final int BUSY_BATCHES = 32;
 
     private final GroupKind kind;
@@ -24,11 +28,12 @@ final class CommitNotifyPolicy {
         this.kind = kind;
     }
 
-    /// The follower asks for more: for how many milliseconds the leader may keep the news to
-    /// itself; 0: it must not.
+    /// Returns the max delay of the notification for the follower's next fetch, in milliseconds; 0
+    /// means no delay.
     ///
-    /// @param end of the follower's log
-    /// @param mayDelay there will be news, and nobody here has submitted a command
+    /// @param end the end offset of the follower's log
+    /// @param mayDelay whether a notification is outstanding and no command submitted on this node
+    ///     is pending
     int maxDelayMs(long end, boolean mayDelay, long now) {
         if (kind == GroupKind.QUEUES) {
             return mayDelay ? DATA_GROUP_DELAY_MS : 0;
@@ -39,7 +44,7 @@ final class CommitNotifyPolicy {
             logEnd = end;
             grewAt = now;
         } else if (delayed) {
-            // In vain.
+            // No batch arrived during the delay.
             quickBatches = 0;
         }
         delayed = mayDelay && quickBatches >= BUSY_BATCHES;

@@ -15,22 +15,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Brings a data directory of format 1 or 2 to the present one. There `meta` and the groups with queues were all there was: the groups with queues held
-/// the registry, too, and the group behind the last of them what was not to survive a start.
+/// Upgrades a data directory from format 1 or 2 to the current format. The old formats had only
+/// `meta` and data groups. The data groups also held the registry, and the group after the last of
+/// them held the non-durable state.
 ///
 /// ```
-/// read     what moves, from the old groups' snapshots and logs
-/// write    the snapshots that the new groups begin with
-/// rename   the file `identity`: from here on the directory has the new format
+/// read     the migrating state, from the old groups' snapshots and logs
+/// write    the initial snapshots of the new groups
+/// rename   the file `identity`: the directory now has the new format
 /// ```
-/// Nothing that the earlier release reads is changed before the last step, and that is one rename: a node that dies on the way begins again.
+/// Nothing that the earlier release reads changes before the last step, which is one atomic rename.
+/// A node that crashes during the upgrade starts it over.
 ///
-/// The new groups begin behind the last offset of all old ones, since revisions are offsets and must not go back.
+/// The new groups start after the highest offset of all old groups, because revisions are offsets
+/// and must not decrease.
 final class DirectoryUpgrade {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryUpgrade.class);
 
-    /// Of the snapshots that the new groups begin with: any term above that of an empty log.
+    /// The term of the new groups' initial snapshots: any term above that of an empty log.
     private static final int FIRST_TERM = 1;
 
     private final Disk disk;
@@ -47,7 +50,7 @@ final class DirectoryUpgrade {
         return identity.format() < NodeIdentity.FORMAT;
     }
 
-    /// Removes what an upgrade wrote that did not come to its end. Before the groups' parts are made.
+    /// Deletes the files of an interrupted upgrade. Call before the groups' storage is opened.
     void deleteLeftovers(List<GroupInfo> groups) throws IOException {
         for (GroupInfo group : groups) {
             if (isNew(group)) {
@@ -60,8 +63,8 @@ final class DirectoryUpgrade {
         return group.kind() == GroupKind.SERVICES || group.kind().isNodeLocal();
     }
 
-    /// After the journal was replayed into `storage`; when it returns the directory has the new
-    /// format.
+    /// Runs the upgrade. The journal must have been replayed into `storage`. The directory has the
+    /// new format on return.
     void run(Map<Integer, GroupStorage> storage, InitialVoters initialVoters, StateMigration migration) throws IOException {
         LOG.info(
                 "Upgrading the data directory of an earlier release to format {}",
@@ -89,8 +92,8 @@ final class DirectoryUpgrade {
         LOG.info("Upgraded the data directory to format {}", NodeIdentity.FORMAT);
     }
 
-    /// Gives `machines` what the group's snapshot and log say to them, and returns the time of the last entry. The log of a lone voter is committed up to
-    /// its end.
+    /// Restores the group's snapshot into `machines`, applies its log, and returns the timestamp of
+    /// the last entry. The whole log of a sole voter counts as committed.
     private long replayInto(GroupStorage old, List<StateMachine<?, ?>> machines) throws IOException {
         if (machines.isEmpty() || old.snapshots().latest().isEmpty()) {
             return 0;

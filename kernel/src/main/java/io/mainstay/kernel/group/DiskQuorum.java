@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-/// What a member knows about the free disk space of its group's voters.
+/// The disk space of a raft group's voters, as known to one replica.
 public enum DiskQuorum {
     /// Only this node's own disk decides whether it accepts a write.
     OWN_DISK_DECIDES,

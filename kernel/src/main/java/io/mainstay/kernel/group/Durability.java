@@ -2,18 +2,19 @@ package io.mainstay.kernel.group;
 
 import io.mainstay.common.NumberedEnum;
 
-/// When the proposer is answered. Raft's own messages obey the hold rules whatever is chosen here. What each level survives:
-/// `docs/durability.md`.
+/// The point at which a proposal is acknowledged. Raft's own messages follow the [HoldRules] at
+/// every level. `docs/durability.md` lists the failures that each level survives.
 public enum Durability implements NumberedEnum {
-    /// Committed on a synced majority and applied; the only level with outcomes of apply.
+    /// Committed on a synced majority and applied. The proposer gets the state machine's replies.
     QUORUM_FSYNC(0),
-    /// A majority has received it. For publishes only: answered [ProposalOutcome.Accepted].
+    /// Received by a majority. Only for publishes; completes with [ProposalOutcome.Accepted].
     QUORUM_MEMORY(1),
-    /// The leader has synced it. For publishes only: answered [ProposalOutcome.Accepted].
+    /// Synced by the leader. Only for publishes; completes with [ProposalOutcome.Accepted].
     LEADER_FSYNC(2),
-    /// The leader has appended it, given it to its operating system and applied it, which it may on one voter only: there nothing is waited for but entries of
-    /// other levels in front of it. With more voters the same as [#QUORUM_FSYNC]. For what may be lost with the memory of the operating system, and is
-    /// shown, with its outcome, before it is on the disk.
+    /// Appended by the leader, written to its page cache and applied. This requires a sole voter,
+    /// where the entry waits only for earlier entries of other levels. With more voters it equals
+    /// [#QUORUM_FSYNC]. Meant for data that may be lost with the page cache: the change and its
+    /// outcome are visible before they are on disk.
     LEADER_MEMORY(3);
 
     private final int number;

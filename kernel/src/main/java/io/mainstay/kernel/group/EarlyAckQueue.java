@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Predicate;
 
-/// Proposals whose durability level lets them be answered before they are applied, in the order in which they were appended. Driver thread
-/// only.
+/// Acknowledges proposals whose durability level does not require them to be applied first, in
+/// append order. Confined to the driver thread.
 final class EarlyAckQueue {
 
     private final LocalGroup group;
@@ -25,16 +25,17 @@ final class EarlyAckQueue {
         }
     }
 
-    /// Answers what has reached its level, after the journal was flushed: what is told to be in memory is in the operating system's, so the
-    /// end of this process does not take it.
+    /// Acknowledges the proposals that have reached their durability level. Call after the journal
+    /// was flushed: data that is acknowledged as in memory is then in the page cache, and survives
+    /// a crash of this process.
     void acknowledge() {
-        // Followers sync before they acknowledge, so this is later than the level asks for; a lone
-        // voter answers what it has written.
+        // Followers sync before they acknowledge, so this is later than the level requires. A sole
+        // voter acknowledges as soon as it has written the entry.
         acknowledge(awaitingQuorum, batch -> batch.lastOffset < group.log.committedEnd());
         acknowledge(awaitingSync, batch -> batch.recordEnd <= group.journal.synced());
     }
 
-    /// True if somebody waits for a sync of the journal.
+    /// Whether a proposal waits for a sync of the journal.
     boolean isWaitingForSync() {
         return !awaitingSync.isEmpty();
     }

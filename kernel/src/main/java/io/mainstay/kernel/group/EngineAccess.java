@@ -43,12 +43,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// The one place that reaches into the engine's package: its constructor with an injected queue,
-/// memory pool and random source is package-private, and one upstream defect is cured from outside
-/// ([#rewindControlRecords]). An upgrade of Kafka that changes what is used fails here.
+/// The only class that accesses non-public members of Kafka's raft engine. The constructor that
+/// takes a queue, a memory pool and a random source is package-private, and one upstream defect
+/// needs a workaround ([#rewindControlRecords]). An incompatible Kafka upgrade fails here.
 final class EngineAccess {
 
-    /// What a member may be asked to speak.
+    /// The KRaft protocol versions that a replica supports.
     static final SupportedVersionRange KRAFT_VERSIONS =
             new SupportedVersionRange((short) 0, (short) 1);
 
@@ -132,7 +132,7 @@ final class EngineAccess {
         }
     }
 
-    /// What the member is at this moment: follower, candidate, leader, and of which term.
+    /// Returns the replica's current role (follower, candidate, leader) and term.
     static QuorumState quorum(KafkaRaftClient<?> client) {
         try {
             return (QuorumState) QUORUM.invoke(client);
@@ -162,18 +162,23 @@ final class EngineAccess {
         return controlRecords(client).lastVoterSet().voterIds();
     }
 
-    /// A leader throws when somebody follows it who was a voter when it was asked and is none any more.
+    /// Whether the message is a BeginQuorumEpoch response from a node that has stopped being a
+    /// voter since the request. Such a response makes the leader throw.
     static boolean isFromFormerVoter(RaftMessage message, KafkaRaftClient<?> client) {
         return message instanceof RaftResponse.Inbound response
                 && response.data() instanceof BeginQuorumEpochResponseData
                 && !voters(client).contains(response.source().id());
     }
 
-    /// A follower that has ever heard its leader refuses who asks whether it would have its vote. One that does not know yet that it is a voter would go on so for
-    /// ever, as only voters give a silent leader up: with its vote needed, nobody would lead again. So it forgets a leader that is silent, or that asks itself.
+    /// Makes a follower forget its leader if the fetch timeout has expired or the leader itself is
+    /// the candidate.
     ///
-    /// @param candidate who asks
-    /// @param nowMs of the engine's clock
+    /// A follower that has ever fetched from its leader rejects pre-votes, and only voters time a
+    /// leader out. A follower that does not yet know that it is a voter would reject them forever.
+    /// If its vote were needed, no leader would ever be elected.
+    ///
+    /// @param candidate the node that requests the vote
+    /// @param nowMs the time on the engine's clock
     static void forgetUnreachableLeader(KafkaRaftClient<?> client, int candidate, long nowMs) {
         QuorumState quorum = quorum(client);
         if (quorum.isFollower()) {
@@ -184,10 +189,12 @@ final class EngineAccess {
         }
     }
 
-    /// Whether the member leads, or has heard its leader of late. One that asks for votes still names the last leader, and an observer does so for ever. Who got no
-    /// votes follows the last leader again for a while, and hears nothing of it.
+    /// Whether this replica is the leader or has recently fetched from it. The leader id alone does
+    /// not show that: a prospective candidate still reports the last leader, and an observer does
+    /// so forever. A replica that got no votes follows the last leader again for a while without
+    /// reaching it.
     ///
-    /// @param nowMs of the engine's clock
+    /// @param nowMs the time on the engine's clock
     static boolean hasLiveLeader(KafkaRaftClient<?> client, long nowMs) {
         QuorumState quorum = quorum(client);
         if (!quorum.isFollower()) {
@@ -201,10 +208,12 @@ final class EngineAccess {
         return (KRaftControlRecordStateMachine) CONTROL_RECORDS.getVolatile(client);
     }
 
-    /// The engine's reader of control records does not notice that the log was cut below what it has read: it would never see a voter set
-    /// that is written again at those offsets.
+    /// Rewinds the engine's control record reader after a truncation. The reader does not notice a
+    /// truncation below its position, and would miss a voter set that is written at those offsets
+    /// later.
     ///
-    /// @param end the new end of the log, or -1 if the log begins anew at a snapshot, which must be read then
+    /// @param end the new end offset of the log, or -1 if the log was reset to a snapshot, which
+    ///     the reader must then load
     static void rewindControlRecords(KafkaRaftClient<?> client, long end) {
         rewindControlRecords(controlRecords(client), end);
     }
@@ -213,7 +222,8 @@ final class EngineAccess {
         NEXT_OFFSET.setVolatile(records, Math.min((long) NEXT_OFFSET.getVolatile(records), end));
     }
 
-    /// Spares the engine's reader of control records to look for some where there are none: each time it would be given a batch that is made up for it.
+    /// Advances the engine's control record reader over a range without control records. Otherwise
+    /// the log would have to build a placeholder batch for each of its reads.
     static void skipControlRecords(KafkaRaftClient<?> client, long from, long to) {
         KRaftControlRecordStateMachine records = controlRecords(client);
         if ((long) NEXT_OFFSET.getVolatile(records) == from) {
@@ -221,17 +231,18 @@ final class EngineAccess {
         }
     }
 
-    /// The engine hands over no more of what is committed: as long as a listener has a batch whose end is not known, it gets no other. That batch would be made for
-    /// nobody, and the engine polled once more for it.
+    /// Stops the engine from delivering committed batches to the listener: a listener gets no
+    /// further batch while it holds one whose end is unknown. Each delivery would cost an unused
+    /// batch and an extra poll of the engine.
     static void pauseCommits(
             KafkaRaftClient<ByteBuffer> client, RaftClient.Listener<ByteBuffer> listener) {
         LAST_SENT.setVolatile(contextOf(client, listener), (BatchReader<?>) new UnboundedBatchReader());
     }
 
-    /// The reverse of [#pauseCommits]: a member learns that it leads only when its listener has
-    /// everything before.
+    /// Undoes [#pauseCommits]. The engine reports leadership only after the listener has received
+    /// all earlier batches.
     ///
-    /// @param committedEnd what lies before counts as handed over
+    /// @param committedEnd the offsets before this one count as delivered
     static void resumeCommits(
             KafkaRaftClient<ByteBuffer> client,
             RaftClient.Listener<ByteBuffer> listener,

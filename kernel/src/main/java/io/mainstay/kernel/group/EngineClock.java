@@ -9,21 +9,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/// The time of one engine. It is monotonic: it measures time-outs only, so a clock that was set must not move it. Driver thread only.
+/// The clock of one raft engine. It measures only timeouts, so it is monotonic and ignores changes
+/// of the wall clock. Confined to the driver thread.
 final class EngineClock implements Time {
 
     private final Clock clock;
     private final int fetchTimeoutMs;
     private final IntSupplier timeoutFactor;
 
-    /// What is added to the clock: skipped silence, less the time by which this one ran slower.
+    /// Offset from the system's monotonic clock: the skipped time, minus the time lost by running
+    /// slower.
     private long offsetNanos;
 
     private long readAtNanos;
 
-    /// @param fetchTimeoutMs for which a follower waits for its leader
-    /// @param timeoutFactor how many times slower than the clock this time runs, which stretches
-    ///     all timeouts
+    /// @param fetchTimeoutMs how long a follower waits for its leader
+    /// @param timeoutFactor how many times slower than the system clock this clock runs, which
+    ///     stretches all timeouts
     EngineClock(Clock clock, int fetchTimeoutMs, IntSupplier timeoutFactor) {
         this.timeoutFactor = timeoutFactor;
         this.readAtNanos = clock.nanoTime();
@@ -31,7 +33,7 @@ final class EngineClock implements Time {
         this.fetchTimeoutMs = fetchTimeoutMs;
     }
 
-    /// As if nobody had been heard for so long that a follower no longer waits for its leader.
+    /// Advances the clock by the fetch timeout, so that a follower stops waiting for its leader.
     void skipFetchTimeout() {
         offsetNanos += TimeUnit.MILLISECONDS.toNanos(fetchTimeoutMs);
     }

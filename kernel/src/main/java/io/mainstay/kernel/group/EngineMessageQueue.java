@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/// Never blocks: it notes for how long the engine would have waited, so that one thread can drive many groups. Driver thread only.
+/// The raft engine's inbound message queue. It never blocks, but records how long the engine wanted
+/// to wait, so that one thread can drive many groups. Confined to the driver thread.
 final class EngineMessageQueue implements RaftMessageQueue {
 
     private final Queue<QueueEntry> messages = new ArrayDeque<>();
@@ -19,7 +20,7 @@ final class EngineMessageQueue implements RaftMessageQueue {
     private boolean tookMessage;
     private long timeoutMs;
 
-    /// Says which messages the engine must not see any more; asked when their turn comes.
+    /// Sets the filter for messages to drop. It is evaluated when a message is polled.
     void setDropFilter(Predicate<RaftMessage> filter) {
         dropFilter = filter;
     }
@@ -30,12 +31,12 @@ final class EngineMessageQueue implements RaftMessageQueue {
         timeoutMs = 0;
     }
 
-    /// True if there is a message for the engine.
+    /// Whether a message is queued for the engine.
     boolean hasMessages() {
         return !messages.isEmpty();
     }
 
-    /// True if the engine may have more to do at once.
+    /// Whether the engine should be polled again immediately.
     boolean hasMoreWork() {
         return tookMessage || wokenUp || !messages.isEmpty();
     }

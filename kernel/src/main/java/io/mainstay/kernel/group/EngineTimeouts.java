@@ -1,13 +1,13 @@
 package io.mainstay.kernel.group;
 
-/// The engine's time-outs in milliseconds.
+/// The raft engine's timeouts in milliseconds.
 ///
-/// @param fetchMs a follower that heard nothing from its leader for so long asks for an election; a
-///     leader that heard nothing from a
-///     majority for one and a half times as long steps down
-/// @param electionMs a candidate tries again after so long, and up to twice that
-/// @param requestMs a request that was not answered is given up
-/// @param fetchMaxWaitMs a fetch without news waits so long at the leader; well below `fetchMs`
+/// @param fetchMs a follower starts an election after this long without a response from its leader.
+///     A leader steps down after 1.5 times this long without fetches from a majority
+/// @param electionMs a candidate retries after one to two times this long
+/// @param requestMs a request fails after this long without a response
+/// @param fetchMaxWaitMs how long the leader holds a fetch when there is no new data; well below
+///     `fetchMs`
 record EngineTimeouts(int fetchMs, int electionMs, int requestMs, int fetchMaxWaitMs) {
 
     static final EngineTimeouts DEFAULT = new EngineTimeouts(1000, 500, 1000, 300);

@@ -7,7 +7,7 @@ import org.apache.kafka.server.common.serialization.RecordSerde;
 
 import java.nio.ByteBuffer;
 
-/// An entry is an encoded proposal; the engine never looks inside.
+/// Passes log entries to and from the raft engine as opaque bytes. An entry is an encoded proposal.
 final class EntrySerde implements RecordSerde<ByteBuffer> {
 
     static final EntrySerde INSTANCE = new EntrySerde();

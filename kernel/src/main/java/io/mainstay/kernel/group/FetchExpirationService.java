@@ -10,11 +10,12 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Ends what the engine parks: fetches that wait for news. The engine waits for its own commits with the largest time there is; such a wait
-/// is not kept here.
+/// Times out the long-poll fetches that the raft engine holds until there is new data. The engine's
+/// waits for its own commits have an infinite timeout and are not tracked.
 ///
-/// Waits of one length end together, whatever raft group they are of, at multiples of that length: nodes where nothing happens wake each other a few times a second, and not for
-/// each of their groups. So a wait lasts between a quarter and five quarters of what was asked for. Driver thread only.
+/// Timeouts of equal length expire together across all raft groups, at multiples of that length.
+/// Idle nodes therefore wake each other a few times per second in total, not per group. A wait
+/// lasts between 0.25 and 1.25 times the requested timeout. Confined to the driver thread.
 final class FetchExpirationService implements ExpirationService {
 
     private final Clock clock;
@@ -40,7 +41,7 @@ final class FetchExpirationService implements ExpirationService {
         return future;
     }
 
-    /// Ends what is due; returns the nanoseconds until the next is.
+    /// Expires the waits that are due; returns the nanoseconds until the next one.
     long expire() {
         long now = clock.nanoTime();
         for (Waiting first = waiting.peek(); first != null; first = waiting.peek()) {

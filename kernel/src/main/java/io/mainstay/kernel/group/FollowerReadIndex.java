@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// Linearizable reads at a member that does not lead: it asks the leader for a [ReadIndex], and serves the read once it has applied as much.
+/// Linearizable reads on a follower: it requests a [ReadIndex] from the leader, and serves the read
+/// once it has applied that much.
 ///
-/// One question is under way at a time and serves all reads that came before it. Driver thread only.
+/// One request is in flight at a time and serves all reads that arrived before it. Confined to the
+/// driver thread.
 final class FollowerReadIndex {
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -27,12 +29,13 @@ final class FollowerReadIndex {
         this.incarnation = incarnation;
     }
 
-    /// True if no question is under way.
+    /// Whether no request is in flight.
     boolean isEmpty() {
         return inFlight.isEmpty();
     }
 
-    /// Takes what waits, and does what is due; returns the nanoseconds until there is more.
+    /// Sends a request for the waiting reads, or retries the one in flight; returns the nanoseconds
+    /// until the next call is due.
     long tick(List<Read> waiting) {
         long now = group.clock.nanoTime();
         if (inFlight.isEmpty()) {
@@ -57,7 +60,7 @@ final class FollowerReadIndex {
         }
     }
 
-    /// The reads that are under way; they are nobody's from now on.
+    /// Removes and returns the in-flight reads. The caller must complete them.
     List<Read> removeAll() {
         List<Read> all = inFlight;
         inFlight = new ArrayList<>();
@@ -68,7 +71,7 @@ final class FollowerReadIndex {
         inFlight.removeIf(expired);
     }
 
-    /// The leader says how much has to be applied.
+    /// Handles the leader's response, which has the read index.
     void onResponse(RaftFrame response) {
         if (response.incarnation() != incarnation
                 || response.correlationId() != requestId
@@ -82,7 +85,7 @@ final class FollowerReadIndex {
         }
     }
 
-    /// Another member asks this one, which leads as far as it knows.
+    /// Handles a read index request from a follower that considers this replica the leader.
     void onRequest(int node, RaftFrame frame) {
         int id = frame.correlationId();
         long from = frame.incarnation();

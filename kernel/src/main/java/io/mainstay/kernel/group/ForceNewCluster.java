@@ -19,13 +19,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Makes the data directory of any member one of a new cluster, in which it alone votes: after a majority was lost for good, or from a copy.
+/// Turns the data directory of any node into a new cluster with that node as the sole voter. Used
+/// after the permanent loss of a majority, or on a copy of a data directory.
 ///
 /// ```
-/// identity   gets another cluster id: no other node takes this one for its own any more
-/// journal    each group's log gets one more entry of the raft engine, which says who votes
+/// identity   gets a new cluster id, so that nodes of the old cluster reject this one
+/// journal    each group's log gets a control record with the new voter set
 /// ```
-/// A crash in between leaves a node that waits for the others in vain; run again it comes to its end. What only this member had heard of counts from here on.
+/// A crash between the steps leaves a node that waits forever for the old voters; running the
+/// procedure again completes it. Entries that only this replica had received become committed.
 public final class ForceNewCluster {
 
     private static final int VOTERS_BYTES = 4 << 10;
@@ -57,13 +59,14 @@ public final class ForceNewCluster {
         journal.replay(new ReplayDispatcher(replays));
     }
 
-    /// What a data directory has of one raft group.
+    /// The extent of one raft group's log in a data directory.
     ///
-    /// @param end of its log: what of several members reaches furthest has most
-    /// @param timeMs of its last entry, in Unix milliseconds; 0 if it has none
+    /// @param end the end offset of the log; among replicas, the one with the highest has the most
+    ///     data
+    /// @param timeMs the timestamp of the last entry in Unix milliseconds, or 0 if there is none
     public record GroupSummary(String group, long end, long timeMs) {}
 
-    /// @param journal just opened, of a node that does not run
+    /// @param journal the freshly opened journal of a stopped node
     public static List<GroupSummary> inspect(Platform platform, Journal journal) throws IOException {
         ForceNewCluster directory = new ForceNewCluster(platform, journal);
         List<GroupSummary> all = new ArrayList<>();
@@ -77,10 +80,10 @@ public final class ForceNewCluster {
         return all;
     }
 
-    /// Durable on return.
+    /// Rewrites the data directory. Durable on return.
     ///
-    /// @param journal just opened, of a node that does not run; it is the caller's to close
-    /// @param dataGroups of a directory that has none
+    /// @param journal the freshly opened journal of a stopped node; the caller closes it
+    /// @param dataGroups the number of data groups to create if the directory has none
     public static void run(Platform platform, Journal journal, int dataGroups) throws IOException {
         ForceNewCluster directory = new ForceNewCluster(platform, journal);
         NodeIdentity newIdentity = directory.identity.withNewClusterId(platform, dataGroups);
@@ -96,7 +99,7 @@ public final class ForceNewCluster {
         log.truncateToLatestSnapshot();
         long end = log.endOffset().offset();
         if (end == 0) {
-            // Nothing of it has come here: it begins with the next start.
+            // This replica has received nothing, so the group is bootstrapped at the next start.
             return;
         }
         int term = log.lastFetchedEpoch() + 1;

@@ -1,15 +1,16 @@
 package io.mainstay.kernel.group;
 
-/// Levels of what is written to logs and snapshots. Each command and each section of a snapshot says the level at which its form appeared, so whoever knows
-/// that level can read it. `meta` holds the level of the cluster, which all members can read: nobody writes above it.
+/// Version numbers of the formats in logs and snapshots. Each command and each snapshot section
+/// records the level that introduced its encoding, so any release that supports that level can read
+/// it. `meta` stores the cluster's level, which all nodes support; no node writes above it.
 ///
-/// | level | since | what is new |
+/// | level | since | additions |
 /// |---|---|---|
 /// | 1 | 0.1.0 | |
-/// | 2 | 0.2.0 | the slot tables in `meta`; declarations and starts name their node; entries have room for who forwarded them; trees of znodes; virtual hosts have tags and a default queue type |
-/// | 3 | 0.2.0 | another authority for the nodes of a cluster; a node that starts says whether others are there |
-/// | 4 | 0.2.0 | queues with one copy, jobs, rights and quotas of topics, share groups, settings of groups, counters with a least value, filters, topics of messages, what services' reports left open, workflows |
-/// | 5 | 0.3.0 | the commands and snapshot versions that name [#V0_3] |
+/// | 2 | 0.2.0 | slot tables in `meta`; node ids in declarations and start commands; the forwarding node in entry headers; znode trees; tags and a default queue type for virtual hosts |
+/// | 3 | 0.2.0 | replacement of the cluster CA; a starting node reports whether other nodes exist |
+/// | 4 | 0.2.0 | single-replica queues, jobs, ACLs and quotas of topics, share groups, consumer group settings, counters with a minimum, filters, message topics, unresolved findings from services' reports, workflows |
+/// | 5 | 0.3.0 | the commands and snapshot versions that refer to [#V0_3] |
 public final class FormatLevel {
 
     public static final int FIRST = 1;
@@ -17,22 +18,24 @@ public final class FormatLevel {
     /// Since 0.2.0.
     public static final int CLUSTERS = 2;
 
-    /// Since 0.2.0; raised in clusters that were founded before by `mainstay cluster finalize`.
+    /// Since 0.2.0. Clusters that were bootstrapped earlier reach it through `mainstay cluster
+    /// finalize`.
     public static final int AUTHORITIES = 3;
 
-    /// Since 0.2.0; likewise.
+    /// Since 0.2.0. Older clusters reach it through `mainstay cluster finalize`.
     public static final int TOOLS = 4;
 
-    /// Since 0.3.0; likewise.
+    /// Since 0.3.0. Older clusters reach it through `mainstay cluster finalize`.
     public static final int V0_3 = 5;
 
-    /// The highest that this program reads and writes. No constant of the language, which would be copied into other classes: a test makes a program of the next release by
-    /// this class alone.
+    /// The highest level that this release reads and writes. Not a compile-time constant, which
+    /// would be inlined into other classes: a test simulates the next release by replacing only
+    /// this class.
     public static final int NEWEST = Integer.valueOf(V0_3);
 
     private FormatLevel() {}
 
-    /// @throws NewerFormatException if this program does not know the level
+    /// @throws NewerFormatException if this release does not support the level
     public static void requireSupported(int level) {
         if (level > NEWEST) {
             throw new NewerFormatException(level);

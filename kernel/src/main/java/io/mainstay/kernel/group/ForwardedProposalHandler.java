@@ -11,21 +11,22 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// Proposals that other members sent to this one, which leads. Driver thread only.
+/// Handles, on the leader, the proposals that followers forward. Confined to the driver thread.
 ///
-/// Each is taken in the term that it was sent for and in no other, and once: who sent it learns
-/// what became of it from the log, see [ProposalForwarder], and hears from here only that it was
-/// not taken.
+/// A proposal is accepted at most once, and only in the term it was sent for. The sender learns the
+/// outcome from the log, see [ProposalForwarder]; this class responds only with rejections and
+/// upload progress.
 final class ForwardedProposalHandler {
 
-    /// Processes whose numbers are remembered: far more than there are members, as each may have started anew in this term.
+    /// Max sender processes to track. Far more than there are replicas, because each may restart
+    /// during the term.
     private static final int MAX_SENDERS = 64;
 
     private final LocalGroup group;
     private final RaftOutbox outbox;
     private final PayloadUploads uploads;
 
-    /// By the sender's incarnation, of one term.
+    /// Deduplication state of one term, by sender incarnation.
     private final Map<Long, SenderState> senders = new LinkedHashMap<>(16, 0.75f, true);
 
     private int sendersTerm = -1;
@@ -44,7 +45,7 @@ final class ForwardedProposalHandler {
         }
     }
 
-    /// Collects the payload of a large proposal, and takes the proposal with the last chunk.
+    /// Collects the payload of a large proposal, and accepts the proposal with the last chunk.
     void onChunk(int node, RaftFrame frame) {
         RaftFrame.PayloadChunk chunk = RaftFrame.PayloadChunk.read(frame.body());
         RaftFrame.ForwardedProposal forwarded = RaftFrame.ForwardedProposal.read(frame.body());
@@ -84,12 +85,12 @@ final class ForwardedProposalHandler {
         }
     }
 
-    /// What was taken from the frame's sender in this term; `null` if the frame was rejected.
+    /// Returns the sender's deduplication state for this term, or `null` if the frame was rejected.
     private @Nullable SenderState senderState(int node, RaftFrame frame, RaftFrame.ForwardedProposal forwarded) {
         int leaderTerm = group.activeLeaderTerm();
         if (leaderTerm < 0 || !group.rules.acceptsTerm(leaderTerm, frame.correlationId())) {
-            // A later term is known there soon; in an earlier one nothing of it may happen any
-            // more.
+            // The sender will soon learn the later term. A proposal for an earlier term must never
+            // be appended.
             reject(
                     node,
                     frame,
@@ -110,7 +111,7 @@ final class ForwardedProposalHandler {
         return state;
     }
 
-    /// Whether the proposal was decided before; a rejection is sent again.
+    /// Whether the proposal was already accepted or rejected. Resends an earlier rejection.
     private boolean isDuplicate(int node, RaftFrame frame, RaftFrame.ForwardedProposal forwarded, SenderState sender) {
         if (!group.rules.isDuplicate(sender.isDuplicateOrStale(forwarded))) {
             return false;
@@ -122,7 +123,8 @@ final class ForwardedProposalHandler {
         return true;
     }
 
-    /// @param payload of a large proposal; its reservation ends with the proposal
+    /// @param payload the payload of a large proposal; its memory reservation ends when the
+    ///     proposal completes
     private void accept(
             int node,
             RaftFrame frame,
@@ -144,7 +146,8 @@ final class ForwardedProposalHandler {
         if (rejected == null) {
             group.enqueue(proposal);
         } else {
-            // Its sender is told that it never happens: the same frame may come again.
+            // The rejection promises that the proposal is never applied, so a duplicate of the
+            // frame must be rejected too.
             sender.rejected.put(forwarded.number(), rejected);
             completion.onComplete(rejected);
         }
@@ -155,13 +158,13 @@ final class ForwardedProposalHandler {
         outbox.sendResponse(node, response, 0);
     }
 
-    /// What was taken from one process.
+    /// The proposals that one sender process has forwarded in this term.
     private static final class SenderState {
         private final Set<Long> numbers = new HashSet<>();
         private final Map<Long, ProposalOutcome.Rejected> rejected = new HashMap<>();
         private long lowestPending;
 
-        /// True if it was taken before, or if its sender has had its answer.
+        /// Whether the proposal was seen before, or its sender already has the outcome.
         boolean isDuplicateOrStale(RaftFrame.ForwardedProposal forwarded) {
             if (forwarded.lowestPending() > lowestPending) {
                 lowestPending = forwarded.lowestPending();

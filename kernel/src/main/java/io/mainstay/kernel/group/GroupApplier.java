@@ -18,15 +18,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// The apply half of a group: reads our own log up to what is committed *and* synced, applies it, publishes, answers. Apply thread only.
+/// Applies a raft group's entries that are committed *and* synced locally, publishes the views, and
+/// completes the proposals. Confined to the apply thread.
 ///
-/// Leader, follower and restart run this same code on the same bytes, so nothing that anybody sees runs ahead of the disk, but for what its proposer wanted
-/// kept in memory only ([Durability#LEADER_MEMORY]) and a lone voter meets with nothing unsynced in front of it.
+/// Leader, follower and restart run the same code on the same bytes, so no visible state is ahead
+/// of the disk. The exception is [Durability#LEADER_MEMORY] on a sole voter: such an entry is
+/// applied unsynced unless an earlier entry waits for a sync.
 final class GroupApplier {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupApplier.class);
 
-    /// Batches applied before views are published and proposers answered.
+    /// Max batches to apply before publishing views and completing proposals.
     private static final int BATCHES_PER_ROUND = 64;
 
     private static final int MAX_CHEAP_BYTES = 16 << 10;
@@ -43,16 +45,18 @@ final class GroupApplier {
 
     private long lastTimeMs;
 
-    /// An entry with a stamp was applied that the group's time has not heard of: what the engine writes for itself has none.
+    /// Whether an applied timestamp is not yet reported to the group's clock. The engine's control
+    /// records have none.
     private boolean hasNewTimestamp;
 
-    /// Bytes of all entries that were applied: the address of the next one.
+    /// Total bytes of all applied entries, which is the address of the next one.
     private long entryBytes;
 
-    /// The entry that is being applied.
+    /// The offset of the entry that is being applied.
     private long applyingOffset;
 
-    /// It has seen that the group is fenced, and touches nothing of it any more.
+    /// Set once this applier has seen that the group is fenced. It no longer touches the group's
+    /// state.
     private volatile boolean stopped;
 
     GroupApplier(
@@ -93,7 +97,8 @@ final class GroupApplier {
         return stopped;
     }
 
-    /// Before the engine starts (in a rebuild on a thread of its own), and when the log jumped to a snapshot that a leader sent: the state of the latest snapshot.
+    /// Restores the state machines from the latest snapshot. Called before the engine starts (on a
+    /// separate thread in a rebuild), and after the log was reset to a leader's snapshot.
     void restore() throws IOException {
         OffsetAndEpoch id = snapshots.latestFor(log.startOffset());
         applyingOffset = -1;
@@ -117,8 +122,8 @@ final class GroupApplier {
         publish();
     }
 
-    /// Publishes what is applied. After a rebuild the views stay as they are until everything is applied again that they showed before:
-    /// nobody sees the state go back.
+    /// Publishes the applied state. After a rebuild the old views remain until the applied offset
+    /// has caught up with them, so readers never see the state go back.
     private void publish() {
         if (nextOffset - 1 >= group.publishedOffset) {
             machines.publish(nextOffset - 1);
@@ -126,7 +131,7 @@ final class GroupApplier {
         }
     }
 
-    /// Applies what there is; returns true if there is more.
+    /// Applies the available batches; returns true if more remain.
     boolean applyRound() {
         if (stopped) {
             return false;
@@ -174,8 +179,8 @@ final class GroupApplier {
         }
     }
 
-    /// As much of a [#applyRound] as is [quick][StateMachine#isCheapToApply]; returns true if a
-    /// whole one has to follow.
+    /// Applies only batches that are [cheap][StateMachine#isCheapToApply]; returns true if a full
+    /// [#applyRound] must follow.
     boolean applyCheapRound() {
         if (stopped) {
             return false;
@@ -193,7 +198,7 @@ final class GroupApplier {
                 });
     }
 
-    /// Behind the last of a few quick batches.
+    /// Returns the end offset of the next few cheap batches.
     private long cheapBatchesEnd() throws IOException {
         long end = nextOffset;
         int bytes = 0;
@@ -225,10 +230,10 @@ final class GroupApplier {
         stopped = true;
     }
 
-    /// @param end no batch from that offset on
+    /// @param end the offset at which to stop, exclusive
     private boolean applyBatches(long end) throws IOException {
         if (nextOffset >= end || applicableBatch(nextOffset) == null) {
-            // Most groups, most of the time.
+            // The common case for most groups.
             return false;
         }
         List<PendingReply> pendingReplies = new ArrayList<>();
@@ -239,7 +244,7 @@ final class GroupApplier {
         try {
             batches = applyBatches(end, pendingReplies, effects);
         } catch (NewerFormatException e) {
-            // What stands before that entry is applied and is shown.
+            // The entries before that one are applied, and are published below.
             nextOffset = Math.max(nextOffset, applyingOffset);
             batches = 0;
             newerFormat = e;
@@ -294,14 +299,14 @@ final class GroupApplier {
             log.onApplied(batch);
             batches++;
             if (wasIncomplete && !largeCommandReader.isIncomplete()) {
-                // Ends the round: between large commands is the only chance for a snapshot.
+                // End the round: a snapshot is possible only between large commands.
                 return BATCHES_PER_ROUND;
             }
         }
         return batches;
     }
 
-    /// The batch at that offset, if it may be applied.
+    /// Returns the batch at that offset if it may be applied, else `null`.
     private @Nullable BatchRef applicableBatch(long offset) {
         BatchRef batch = offset < log.committedEnd() ? log.batchContaining(offset) : null;
         return batch == null
@@ -330,8 +335,8 @@ final class GroupApplier {
                 long number = submittedHere ? LogEntryCodec.proposalNumber(entry) : 0;
                 retainsPayloads |= applyEntry(entry, replies, entryEffects);
                 entryBytes += length;
-                // Only of the term that is led here: entries of earlier terms are applied again at
-                // every start.
+                // Run effects only in the term that this replica leads: entries of earlier terms
+                // are reapplied at every start.
                 if (ref.epoch == group.leaderTerm) {
                     effects.addAll(entryEffects);
                 }
@@ -357,7 +362,7 @@ final class GroupApplier {
         }
     }
 
-    /// Returns whether the entry holds a body.
+    /// Returns whether a state machine retains a payload of the entry.
     private boolean applyEntry(ByteBuffer entry, List<Object> replies, List<Runnable> effects)
             throws IOException {
         if (LogEntryCodec.isLarge(entry)) {
@@ -387,13 +392,13 @@ final class GroupApplier {
         return snapshotScheduler.snapshotIfDue(stopped, largeCommandReader.isIncomplete(), nextOffset, lastEpoch, lastTimeMs, entryBytes);
     }
 
-    /// The node stops. Any thread, after the apply thread.
+    /// Called when the node stops, on any thread, after the apply thread has stopped.
     void close() {
         snapshotScheduler.close();
     }
 
-    /// The journal position from which on this group's bodies need it; `fallback` if they do not,
-    /// or the group is out of service.
+    /// Returns the oldest journal position that this group's payloads need, or `fallback` if there
+    /// is none or the group is fenced.
     long oldestPayloadPosition(long fallback) {
         return stopped || group.isFenced() ? fallback : payloads.oldestPosition(fallback);
     }
@@ -403,10 +408,9 @@ final class GroupApplier {
         return stopped || group.isFenced() ? 0 : machines.livePayloadBytes();
     }
 
-    /// Finds out what of the oldest records with bodies is needed, and gives them up if that is
-    /// nothing.
+    /// Finds the live payloads in the oldest records. Releases the records if there are none.
     ///
-    /// @param max bytes of records, but for the first
+    /// @param max max total bytes of the records; the first record is always included
     RelocationStep planRelocation(long max) {
         try {
             List<PayloadRecord> records = payloads.oldestRecords(nextOffset - 1, max);
@@ -432,29 +436,32 @@ final class GroupApplier {
         return LivePayloads.of(from, to, machines, group.largeCommands());
     }
 
-    /// What is to be done with the oldest records that hold bodies.
+    /// The result of examining the oldest records that hold payloads.
     sealed interface RelocationStep {
         RelocationStep NOT_NOW = new NotNow();
         RelocationStep RELEASED = new Released();
 
-        /// Nothing now.
+        /// Nothing can be done yet.
         record NotNow() implements RelocationStep {}
 
-        /// Nothing of them was needed: they are given up.
+        /// The records had no live payloads and were released.
         record Released() implements RelocationStep {}
 
         record Copy(PayloadRelocation relocation) implements RelocationStep {}
     }
 
-    /// Bytes of all entries in a snapshot that is durable here; -1 if there is no such one. Any thread.
+    /// Returns the total entry bytes of a locally durable snapshot, or -1 if it does not exist. Any
+    /// thread.
     long entryBytesOf(OffsetAndEpoch snapshot) throws IOException {
         return snapshots.has(snapshot) ? snapshots.entryBytes(snapshot) : -1;
     }
 
-    /// What of the bodies in a range is needed by what is applied here, as far as `span` bytes of it: that bounds the work and what is gathered. What lies before the oldest body that
-    /// is needed goes at once.
+    /// Selects the payloads in an address range that the applied state needs. Examines at most
+    /// `span` bytes, which bounds the work and the memory. The range before the oldest live payload
+    /// is skipped in one step.
     ///
-    /// @return null if a power cut could still take something that was applied, and with it what let a body go
+    /// @return null if applied entries are not synced yet: a power failure could undo the command
+    ///     that released a payload
     @Nullable PayloadTransferRange selectForTransfer(long from, long to, long span) {
         if (log.positionAfter(nextOffset - 1) > group.journal.synced()) {
             return null;
@@ -464,8 +471,8 @@ final class GroupApplier {
         if (range.count() == 0) {
             end = Math.max(end, Math.min(to, machines.payloadsNeededFrom()));
         }
-        // Who does not lead yet has applied less than it had before a restart, which let bodies go.
-        // Its whole log is committed before it leads.
+        // A restarted replica that is not the leader yet may have applied less than before, when it
+        // released payloads. Its whole log is committed before it becomes the leader.
         long releaseOffset = group.isActiveLeader() ? -1 : log.endOffset().offset() - 1;
         return new PayloadTransferRange(range, end, nextOffset - 1, releaseOffset, payloads);
     }
@@ -475,17 +482,17 @@ final class GroupApplier {
         return snapshotScheduler.pinFiles(snapshot);
     }
 
-    /// Somebody still reads them. Any thread.
+    /// Renews the pin, because another node is still copying the files. Any thread.
     void pinFiles() {
         snapshotScheduler.pinFiles();
     }
 
-    /// Opens one of them, by its name.
+    /// Opens one of the snapshot's files by name.
     Disk.File openFile(String name) throws IOException {
         return snapshots.openFile(name, machines.filesDirectories());
     }
 
-    /// Says how many bodies that are still needed lie where a start found damage.
+    /// Logs how many live payloads are in the records that the replay found corrupt.
     void logCorruptPayloads() {
         if (group.isFenced()) {
             return;
@@ -511,7 +518,8 @@ final class GroupApplier {
         return machines.digests();
     }
 
-    /// One of the two waits.
+    /// An outcome to deliver after the views are published. Either `pending` or `submission` is
+    /// set.
     private record PendingReply(
             @Nullable Pending pending, LocalGroup.@Nullable OutcomeListener submission, ProposalOutcome outcome) {
 
@@ -524,7 +532,7 @@ final class GroupApplier {
         }
     }
 
-    /// Hands a durable state over to the driver, which tells the engine.
+    /// Passes a durable snapshot state to the driver, which registers it with the engine.
     interface SnapshotListener {
         void onSnapshotWritten(OffsetAndEpoch id, long timeMs);
     }

@@ -4,31 +4,31 @@ import io.mainstay.platform.Clock;
 
 import java.util.concurrent.TimeUnit;
 
-/// The time of one group: its entries are stamped with it, and what is due is judged by it. Nodes'
-/// clocks differ, by minutes if nobody looks after them; a message that may live for a minute must
-/// not die because another node leads its queue from now on.
+/// The cluster-consistent clock of one raft group, used for entry timestamps and deadlines. Node
+/// clocks can differ by minutes if they are not synchronized, and a message with a TTL of one
+/// minute must not expire early because of a failover.
 ///
-/// Each member carries the time on from the last stamp that it heard of a leader. Who leads brings
-/// it to its own clock so slowly that nobody notices: by [#SLEW_DIVISOR] of the time that passes.
-/// It never goes back.
+/// Each replica extrapolates from the last leader timestamp that it applied. The leader slews the
+/// time toward its own wall clock, by at most 1/[#SLEW_DIVISOR] of the elapsed time. The time never
+/// goes back.
 ///
-/// A lone voter has no other clock to be compared with: if its clock is ahead, the machine has
-/// slept, or it was off, and that time has passed.
+/// A sole voter has no other clock to agree with, so it jumps forward to its wall clock: the
+/// machine was suspended or off, and that time has really passed.
 ///
 /// Written by the driver ([#nextTimestamp]) and the apply thread ([#onEntryApplied]); read by any
 /// thread.
 class GroupClock {
 
-    /// A twentieth: a clock that is a minute off is met after twenty minutes.
+    /// A slew rate of 5 %: a skew of one minute is corrected in twenty minutes.
     private static final int SLEW_DIVISOR = 20;
 
     private final Clock clock;
 
-    /// What the time was at one moment of the monotonic clock.
+    /// The group's time at one instant of the monotonic clock.
     ///
     /// @param nanos Unix time in nanoseconds
-    /// @param continuous whether a leader was heard in this process: if not, nobody knows how long
-    ///     the last stamp is ago
+    /// @param continuous whether this process has seen a live leader timestamp; if not, the age of
+    ///     the last timestamp is unknown
     private record Anchor(long nanos, long atNanos, boolean continuous) {}
 
     private volatile Anchor anchor;
@@ -38,14 +38,15 @@ class GroupClock {
         this.anchor = new Anchor(0, clock.nanoTime(), false);
     }
 
-    /// Unix time in milliseconds, as this member knows it.
+    /// Returns this replica's estimate of the group's time, in Unix milliseconds.
     ///
-    /// @param soleVoter whether this member is the only voter
+    /// @param soleVoter whether this replica is the only voter
     long nowMs(boolean soleVoter) {
         return TimeUnit.NANOSECONDS.toMillis(now(anchor, clock.nanoTime(), soleVoter));
     }
 
-    /// The time for what is appended now, not before any that was given or heard.
+    /// Returns the timestamp for entries appended now. It is not before any timestamp issued or
+    /// applied so far.
     synchronized long nextTimestamp(boolean soleVoter) {
         Anchor last = anchor;
         long at = clock.nanoTime();
@@ -67,20 +68,22 @@ class GroupClock {
         return extrapolated + Math.clamp(wall - extrapolated, -elapsed / SLEW_DIVISOR, elapsed / SLEW_DIVISOR);
     }
 
-    /// This node's own clock.
+    /// Returns this node's wall clock.
     long wallNanos() {
         return TimeUnit.MILLISECONDS.toNanos(clock.wallMs());
     }
 
-    /// An entry is applied that was stamped so.
+    /// Updates the clock with the timestamp of an applied entry.
     ///
-    /// @param live whether its leader has sent it to this process while it ran; otherwise it may be of any age
+    /// @param live whether the leader sent the entry while this process was running; otherwise its
+    ///     age is unknown
     synchronized void onEntryApplied(long timestampMs, boolean live) {
         Anchor last = anchor;
         long at = clock.nanoTime();
         long timestamp = TimeUnit.MILLISECONDS.toNanos(timestampMs);
         if (live || timestamp > last.nanos) {
-            // The stamp was on its way for a while, and a leader's time runs at least so fast.
+            // The timestamp was in transit for a while, and the leader's time advances at least at
+            // this rate.
             long elapsed = last.continuous ? Math.max(0, at - last.atNanos) : 0;
             anchor =
                     new Anchor(

@@ -1,9 +1,10 @@
 package io.mainstay.kernel.group;
 
-/// When commands that wait go to the log: those of all raft groups of a node go together, and share a write, a sync and their frames to other nodes. Thread-safe.
+/// Decides when waiting commands are proposed. The commands of all raft groups of a node are
+/// proposed together, and share one write, one sync and one send to each peer. Thread-safe.
 public interface GroupCommit {
 
-    /// Nothing waits for anything.
+    /// Proposes every command immediately.
     GroupCommit IMMEDIATE =
             new GroupCommit() {
                 @Override
@@ -18,14 +19,15 @@ public interface GroupCommit {
                 public void onRepliesSent() {}
             };
 
-    /// Commands are ready to be proposed.
+    /// Joins the next commit with commands that are ready.
     ///
-    /// @param propose proposes them and those that came meanwhile; runs once, on the driver's thread or on this one, and must not block
+    /// @param propose proposes these commands and any added since. It runs once, on the driver
+    ///     thread or the calling thread, and must not block
     void join(int commands, int bytes, Runnable propose);
 
-    /// Somebody who has joined and was not asked to propose yet has so many more.
+    /// Reports more commands from a proposer that has joined and whose `propose` has not run yet.
     void onMoreCommands(int commands, int bytes);
 
-    /// Those who had joined have their answers, and may soon be back.
+    /// Reports that a proposer's clients have their replies, and may soon send more commands.
     void onRepliesSent();
 }

@@ -23,22 +23,23 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
-/// The driver's half of a group: proposals go into the engine, the engine is polled. Driver thread only.
+/// Drives the raft engine (`KafkaRaftClient`) of one group: appends proposals and polls it.
+/// Confined to the driver thread.
 final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupEngine.class);
 
-    /// Entries of one batch; the engine takes at most 8 MiB.
+    /// Max entry bytes of one batch; the engine accepts at most 8 MiB.
     private static final int MAX_BATCH_BYTES = 4 << 20;
 
-    /// Polls with nothing to do and no time to wait, before the group waits all the same: an engine that asks to be polled at once for ever must
-    /// not take the processor.
+    /// Max consecutive polls without work or a timeout before the group waits anyway. An engine
+    /// that keeps requesting an immediate poll must not spin the CPU.
     private static final int MAX_IDLE_POLLS = 4;
 
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long STATUS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /// How often a large command checks whether its earlier chunks are applied.
+    /// Interval at which a throttled large command checks whether its earlier chunks are applied.
     private static final long THROTTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final LocalGroup group;
@@ -55,23 +56,23 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     private final LargeCommandWriter largeCommandWriter;
     private long nextPollAt;
 
-    /// When the voters are counted next.
+    /// The time of the next refresh of the group's voter and leader status.
     private long nextStatusAt;
 
     private long releaseTo = -1;
     private long releaseWhenSynced;
 
-    /// Snapshots whose state is written, and the position that each waits for, see
+    /// Snapshots whose state is written, each waiting for a journal position to be synced, see
     /// [HoldRules#snapshotSyncPosition].
     private final Queue<PendingSnapshot> pendingSnapshots = new ArrayDeque<>();
 
-    /// Behind the last entry that may be applied before it is synced, once it is written.
+    /// The offset after the last entry that may be applied once it is written, without a sync.
     private long memoryOnlyEnd;
 
-    /// Behind the last record of this group that somebody wants synced soon.
+    /// The journal position after this group's last record that needs a prompt sync.
     private long syncPosition;
 
-    /// No record of this group that it still needs lies before this position of the journal, as far as the journal was told.
+    /// The oldest journal position that this group's log needs, as last reported to the journal.
     private long retainedFrom;
 
     /// The end of the journal when the last snapshot was taken.
@@ -106,17 +107,19 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         return group;
     }
 
-    /// Does what is due; returns the nanoseconds until it wants to be called again.
+    /// Runs one iteration; returns the nanoseconds until the next one is due.
     long tick() {
         if (group.isFenced()) {
-            // What was appended while another thread fenced the group is still to be answered.
+            // Proposals that were appended while another thread fenced the group still need an
+            // outcome.
             group.failProposals("raft group " + group.name + " is fenced");
             peers.forwardedProposals().expireUploads();
             peers.reads()
                     .failAll(
                             new ProposalOutcome.Rejected(
                                     Reason.UNAVAILABLE, "raft group " + group.name + " is fenced"));
-            // What was submitted here may be led elsewhere, and is answered when the group is back.
+            // Forwarded proposals may succeed at another leader, and complete when the group is
+            // rebuilt.
             return group.forwarder.tick();
         }
         try {
@@ -160,14 +163,16 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
-    /// Who cannot apply the log must not lead while others can.
+    /// Resigns if the log has a newer format than this release can apply, so that another voter can
+    /// lead.
     private void resignIfOutdated() {
         if (group.newerFormat() != null && group.leaderTerm >= 0 && !group.soleVoter) {
             client.resign(group.leaderTerm);
         }
     }
 
-    /// After the journal was flushed: answers who need not wait for more, and lets be applied what need not.
+    /// Acknowledges proposals and allows entries to be applied if they need only the flush, not a
+    /// sync.
     void onJournalFlushed() {
         if (group.isFenced()) {
             return;
@@ -179,7 +184,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
-    /// True if a sync of the journal gives this half something to do.
+    /// Whether this engine has work that is blocked on a sync of the journal.
     boolean isWaitingForSync() {
         return releaseTo >= 0
                 || !pendingSnapshots.isEmpty()
@@ -187,12 +192,12 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
                 || peers.channel().isWaitingForSync();
     }
 
-    /// True if somebody waits for a sync of what this group has written.
+    /// Whether this group's records should be synced promptly.
     boolean needsSync() {
         return syncPosition > group.journal.synced() || isWaitingForSync();
     }
 
-    /// A frame of this group came from `node`; one that cannot be read is dropped like one that was lost.
+    /// Handles a frame from `node`. An unreadable frame is dropped as if it were lost.
     void onFrame(int node, RaftFrame frame) {
         group.active = true;
         if (!group.isFenced()) {
@@ -200,7 +205,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
-    /// What was asked of `node` is not answered any more.
+    /// Handles the loss of the connection to `node`: in-flight requests will get no response.
     void onDisconnected(int node) {
         if (!group.isFenced()) {
             peers.channel().onDisconnected(node);
@@ -208,7 +213,9 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
-    /// The process of `node` seems to have ended. If it led the group, a follower asks the others at once for their votes; who still hears the leader keeps it.
+    /// Handles a refused connection, which suggests that the process of `node` has died. If it was
+    /// the leader, this follower starts an election immediately. Voters that still reach the leader
+    /// reject the pre-vote.
     void onConnectionRefused(int node) {
         if (!group.isFenced() && node == group.leader) {
             time.skipFetchTimeout();
@@ -216,7 +223,8 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
-    /// Who changes something there is followed by a turn.
+    /// Returns the membership, and marks the group as active so that an iteration follows the
+    /// caller's change.
     QuorumMembership membership() {
         group.active = true;
         return peers.membership();
@@ -226,8 +234,8 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         return client;
     }
 
-    /// One batch a turn: the engine must be polled between two of them, and the other groups have their turn. What is applied before it is synced has batches of
-    /// its own.
+    /// Appends at most one batch per iteration: the engine must be polled between batches, and
+    /// other groups must not starve. Entries that are applied before the sync get separate batches.
     private boolean appendBatch() {
         if (group.proposals.isEmpty()) {
             return false;
@@ -253,12 +261,12 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             }
             proposal = group.proposals.poll();
             if (proposal == null) {
-                // Whoever stops the group answers it.
+                // The thread that is stopping the group took the proposal and completes it.
                 break;
             }
             if (proposal.payload() != null && proposal != first) {
-                // Another thread took the head of the queue to reject it; this one has no chunks
-                // yet.
+                // Another thread took the head of the queue to reject it. This proposal has no
+                // chunks in the log yet.
                 group.complete(
                         proposal, new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the raft group is stopping"));
                 continue;
@@ -353,7 +361,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         } while (queue.hasMoreWork() || queue.timeoutMs() <= 0 && idle < MAX_IDLE_POLLS);
         if (group.log.committedEnd() > committed
                 && group.log.positionAfter(committed) <= group.rules.visiblePosition(group.journal)) {
-            // What is committed and not synced yet is the sync thread's to tell.
+            // The sync thread signals entries that are committed but not synced yet.
             applySignal.markPending();
         }
         long wait = Math.min(queue.timeoutMs(), TimeUnit.HOURS.toMillis(1));
@@ -361,7 +369,8 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
                 + Math.max(IDLE_NANOS, TimeUnit.MILLISECONDS.toNanos(Math.max(0, wait)));
     }
 
-    /// The state of a snapshot is durable: the snapshot follows when its entries are.
+    /// Called when a snapshot's state is durable. The snapshot is completed once its entries are
+    /// synced too.
     void onSnapshotWritten(OffsetAndEpoch id, long timeMs) {
         long position = group.log.positionAfter(id.offset() - 1);
         pendingSnapshots.add(new PendingSnapshot(id, timeMs, group.rules.snapshotSyncPosition(position)));
@@ -376,18 +385,19 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
-    /// Makes a snapshot of state that is durable beside it known to the engine, and lets the journal forget what it holds.
+    /// Registers a snapshot whose state is durable with the engine, and releases the journal
+    /// records that it covers.
     private void finishSnapshot(OffsetAndEpoch id, long timeMs) {
         if (group.isFenced() || id.offset() < group.log.startOffset()) {
-            // In between a leader's snapshot was taken over that contains more.
+            // A newer snapshot from the leader was installed meanwhile.
             return;
         }
         try {
             if (!writeManifest(id, timeMs)) {
                 return;
             }
-            // A follower that is a little behind goes on with the log: it gets no answers from a
-            // snapshot, and that is much more to send.
+            // Keep the log back to the previous snapshot for slightly lagging followers. A snapshot
+            // is much larger, and yields no replies for their forwarded proposals.
             OffsetAndEpoch from = group.soleVoter ? id : snapshots.previous(id);
             group.snapshotOffset = id.offset();
             snapshotAt = group.journal.end();
@@ -407,7 +417,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         snapshots.deleteBefore(snapshot);
     }
 
-    /// False if the disk did not take it: the log is kept, and a later snapshot makes up for it.
+    /// Returns false if the write failed. The log is then kept until a later snapshot succeeds.
     private boolean writeManifest(OffsetAndEpoch id, long timeMs) {
         var writer = client.createSnapshot(id, timeMs);
         if (writer.isPresent()) {
@@ -424,8 +434,9 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         return true;
     }
 
-    /// A group without new entries holds the segment with its own last start and vote, while its neighbours may fill the disk: it writes both again
-    /// when they lie far back, and gives up what it keeps of the log for followers.
+    /// Keeps an idle group from retaining old segments while other groups fill the disk. If its log
+    /// start and election state records are far behind the journal's end, it rewrites them. It also
+    /// deletes the log prefix that it keeps for followers.
     private void rewriteIfIdle() throws IOException {
         long before = group.journal.end();
         if (before - retainedFrom <= group.snapshotLogBytes || releaseTo >= 0) {
@@ -443,17 +454,17 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
-    /// @param position what the log does not need lies before the oldest batch that it still needs,
-    ///     or this
+    /// @param position the journal position to release up to if the log has no batch
     private void scheduleRelease(long position) {
-        // The group's own records were written again behind this; bodies may hold older segments,
-        // and writing again would not free them.
+        // The group's start and election records were rewritten after this position. Payloads may
+        // retain older segments, which another rewrite would not free.
         retainedFrom = group.log.oldestPosition(position);
         releaseTo = Math.min(retainedFrom, group.payloads.oldestPosition(position));
         releaseWhenSynced = group.journal.end();
     }
 
-    /// Bodies were moved, which is durable, or are needed no more, by commands that may have been applied before they were synced.
+    /// Schedules a journal release after payloads were durably relocated or released. The commands
+    /// that released them may have been applied before they were synced.
     private void releasePayloadRecords() {
         if (releaseTo < 0 && group.payloadsReleased.getAndSet(false)) {
             releaseTo = Math.min(retainedFrom, group.payloads.oldestPosition(retainedFrom));
@@ -461,7 +472,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
-    /// Only when the records that replace the old ones are durable may the old ones go.
+    /// Releases old records only once the records that replace them are durable.
     private void releaseIfSynced() {
         if (releaseTo >= 0 && group.journal.synced() >= releaseWhenSynced) {
             group.journal.release(group.id, releaseTo);
@@ -473,7 +484,7 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
 
     @Override
     public void handleCommit(BatchReader<ByteBuffer> reader) {
-        // The apply thread reads the log itself; the engine only wants to see its reader emptied.
+        // The apply thread reads the log itself; the engine only requires the reader to be drained.
         try (reader) {
             while (reader.hasNext()) {
                 reader.next();
@@ -483,7 +494,8 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
 
     @Override
     public void handleLoadSnapshot(SnapshotReader<ByteBuffer> reader) {
-        // The apply thread restores the machines when it sees that the log jumped.
+        // The apply thread restores the state machines when it sees that the log start has moved
+        // past it.
         applySignal.markPending();
         reader.close();
     }
@@ -505,15 +517,15 @@ final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         group.term = change.epoch();
         group.leader = change.leaderId().orElse(-1);
         if (previousTerm >= 0 && !(isLeader && change.epoch() == previousTerm)) {
-            // Also when a later term of our own follows at once.
+            // This also applies if this replica immediately wins a later term.
             group.leaderTerm = -1;
             group.pending.failAll("leadership of raft group " + group.name + " was lost");
             group.whenApplied(-1, () -> group.notifyLeadershipLost(previousTerm), reason -> {});
         }
         if (isLeader && change.epoch() != previousTerm) {
             group.leaderTerm = change.epoch();
-            // The engine tells it once everything of earlier terms is committed; listeners hear it
-            // once that is applied.
+            // The engine reports leadership once all earlier terms are committed. Listeners are
+            // notified once those are applied.
             int gainedTerm = change.epoch();
             // A new leader commits its whole log; its high watermark may still lag behind here.
             group.whenApplied(

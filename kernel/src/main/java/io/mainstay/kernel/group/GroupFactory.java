@@ -7,10 +7,10 @@ import io.mainstay.platform.Platform;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// What the groups of this node are put together from, at its start and again when one is rebuilt.
+/// Creates the components of this node's raft groups, at startup and again in a rebuild.
 ///
-/// @param snapshotFetchInFlight whether a piece of a snapshot is under way from another node: one
-///     at a time, for all groups
+/// @param snapshotFetchInFlight whether a snapshot chunk is being fetched from another node; all
+///     groups share this limit of one
 record GroupFactory(
         RaftGroupsConfig config,
         Platform platform,
@@ -25,7 +25,7 @@ record GroupFactory(
         WorkSignal applySignal,
         AtomicBoolean snapshotFetchInFlight) {
 
-    /// Parts that know nothing of the journal yet: its records are replayed into them.
+    /// Creates empty storage, into which the caller replays the journal.
     GroupStorage newStorage(int id) throws IOException {
         return GroupStorage.open(
                 id, identity.nodeId(), identity.bootstraps(id), platform, journal, payloadCache, wiring);

@@ -1,14 +1,15 @@
 package io.mainstay.kernel.group;
 
-/// Which raft group is meant.
+/// Identifies a raft group.
 public record GroupInfo(int id, GroupKind kind) {
 
     public static GroupInfo of(int id) {
         return new GroupInfo(id, GroupKind.of(id));
     }
 
-    /// What users are shown: `meta`, the number of a group with queues, `services 1` and up, or `memory` for what lives with its node (`memory 2` for that
-    /// of the second one), and `single` for durable queues with one copy there.
+    /// The name that users see: `meta`, the number of a data group, or `services 1` and up. The
+    /// group for a node's non-durable queues is `memory` (`memory 2` on the second node), and the
+    /// one for its durable single-replica queues is `single`.
     public String name() {
         int number = kind.number(id);
         return switch (kind) {

@@ -4,19 +4,24 @@ import io.mainstay.common.Check;
 
 import java.util.Arrays;
 
-/// What a raft group is for. What must be whole on every node and what must not cannot share a log.
+/// The purpose of a raft group. State that every node needs cannot share a log with state that only
+/// some nodes hold.
 ///
-/// Each kind has a range of ids, which are on disk: `first` to `last`, with room for more kinds between them.
+/// Each kind has a range of ids, `first` to `last`. The ids are stored on disk; the gaps between
+/// ranges are for future kinds.
 public enum GroupKind {
-    /// Members of the cluster, placement, users, the topology of messaging: one group, with a member on every node.
+    /// Cluster members, placement, users and the messaging topology. One group, with a replica on
+    /// every node.
     META(0, 0),
-    /// What queues and streams hold: bytes that grow with the load, with replicas on some nodes.
+    /// Data groups: the contents of queues and streams, which grow with the load. Replicated on
+    /// some nodes.
     QUEUES(1, 9_999),
-    /// The registry: small state that many read, with a member on every node.
+    /// The service registry: small, read-heavy state with a replica on every node.
     SERVICES(10_001, 19_999),
-    /// What lives with its node: exclusive and non-durable queues. One group for each node, whose only voter it is.
+    /// Exclusive and non-durable queues, which do not outlive their node. One group per node, which
+    /// is its sole voter.
     SCRATCH(20_001, 29_999),
-    /// Durable queues that are to have one copy. One group for each node, whose only voter it is.
+    /// Durable queues with a single replica. One group per node, which is its sole voter.
     SINGLE(30_001, 39_999);
 
     private final int first;
@@ -27,15 +32,15 @@ public enum GroupKind {
         this.last = last;
     }
 
-    /// The id of a group of this kind.
+    /// Returns the id of a group of this kind.
     ///
-    /// @param number from 1 on; of a group that lies on one node its raft id
+    /// @param number the group's number, starting at 1; for a node-local group, the node's raft id
     public int id(int number) {
         Check.that(number >= 1 && number <= size(), "invalid %s group number %d", this, number);
         return first + number - 1;
     }
 
-    /// How many groups there can be.
+    /// Returns the max number of groups of this kind.
     public int size() {
         return last - first + 1;
     }
@@ -55,12 +60,12 @@ public enum GroupKind {
         return Arrays.stream(values()).anyMatch(kind -> kind.has(id));
     }
 
-    /// Whether its groups lie on one node each, and no other ever has them.
+    /// Whether each group of this kind is hosted on one node and never replicated.
     public boolean isNodeLocal() {
         return this == SCRATCH || this == SINGLE;
     }
 
-    /// The raft id of the node on which a group of such a kind lies, or -1 if others may have it.
+    /// Returns the raft id of the node that hosts a node-local group, or -1 for any other group.
     public static int ownerNode(int id) {
         GroupKind kind = of(id);
         return kind.isNodeLocal() ? kind.number(id) : -1;
@@ -70,7 +75,7 @@ public enum GroupKind {
         return id >= first && id <= last;
     }
 
-    /// The number of a group among those of its kind, from 1 on.
+    /// Returns the number of a group within its kind, starting at 1.
     public int number(int id) {
         return id - first + 1;
     }

@@ -17,14 +17,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Brings a group back that was fenced for a reason of its own, while the others go on.
+/// Rebuilds a fenced raft group in the running process, while the other groups keep serving.
 ///
 /// ```
-/// WAITING  the back-off passes, the apply thread lets go, all that the group wrote is synced
-/// READING  on a thread of its own: the group's records of the journal, then its machines from the last snapshot
-/// SERVING  a new engine, which starts as after a restart of the node; what is committed is applied again
+/// WAITING  until the backoff has passed, the applier has stopped and the group's records are synced
+/// READING  a separate thread replays the group's journal records and restores the last snapshot
+/// SERVING  a new engine starts as after a node restart; committed entries are reapplied
 /// ```
-/// A failed journal, and an entry that fails again and again, are not rebuilt: GIVEN_UP. Driver thread only, but for [#read].
+/// The rebuild is ABORTED if the journal has failed or the same entry fails repeatedly. Confined to
+/// the driver thread, except for [#read].
 final class GroupRebuilder {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupRebuilder.class);
@@ -32,12 +33,13 @@ final class GroupRebuilder {
     private static final long INITIAL_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /// A group that served so long begins with the shortest wait again.
+    /// The backoff is reset after the group has served this long.
     private static final long BACKOFF_RESET_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /// Failures at one entry, with a rebuild between them, that prove that another try is no use.
+    /// Number of failures at the same entry, with a rebuild after each, after which retrying is
+    /// pointless.
     private static final int MAX_FAILURES_PER_ENTRY = 3;
 
     private enum State {
@@ -63,20 +65,20 @@ final class GroupRebuilder {
     private volatile boolean failingRepeatedly;
     private long nextAttemptAt;
 
-    /// The group has written nothing behind this position of the journal.
+    /// The group has written nothing after this journal position.
     private long writtenUpTo;
 
     private long failedOffset = -1;
     private int failuresAtOffset;
 
-    /// Guarded by this: whether a thread reads, and whether one may begin.
+    /// Whether a thread is reading, and whether new reads are forbidden. Guarded by `this`.
     private boolean reading;
 
     private boolean closed;
 
-    /// @param applier the group's first apply half
-    /// @param rebuildPermit shared by all groups of the node: reading the journal is work for a
-    ///     disk
+    /// @param applier the group's initial applier
+    /// @param rebuildPermit shared by all groups of the node, to limit the disk load to one replay
+    ///     at a time
     GroupRebuilder(
             LocalGroup group,
             GroupFactory factory,
@@ -97,14 +99,15 @@ final class GroupRebuilder {
         this.servingSince = group.clock.nanoTime();
     }
 
-    /// Does what is due, after the group's engine had its turn; returns the nanoseconds until there is more.
+    /// Advances the rebuild after the engine's iteration; returns the nanoseconds until the next
+    /// step is due.
     long tick() {
         Fence fence = group.fence();
         if (fence == null) {
             return Long.MAX_VALUE;
         }
         if (applier.isStopped()) {
-            // Nobody else looks at them until the group is back.
+            // No other thread handles these tasks until the group is rebuilt.
             group.failApplyTasks("raft group " + group.name + " is fenced");
         }
         if (state == State.SERVING) {
@@ -186,7 +189,8 @@ final class GroupRebuilder {
         return Long.MAX_VALUE;
     }
 
-    /// Off the driver: reads nothing but files that the group holds, and machines that the apply thread has let go.
+    /// Runs on a separate thread. Touches only files that the group retains and state machines that
+    /// the apply thread no longer uses.
     private void read(long from, long to) {
         synchronized (this) {
             if (closed) {
@@ -289,7 +293,8 @@ final class GroupRebuilder {
         }
     }
 
-    /// Waits until no thread reads any more, and lets none begin. The node is stopping; any thread.
+    /// Waits for the reading thread and prevents new reads. Called on any thread when the node
+    /// stops.
     void close() {
         synchronized (this) {
             closed = true;
@@ -306,7 +311,7 @@ final class GroupRebuilder {
         }
     }
 
-    /// Puts a group's new halves in the place of the old ones.
+    /// Replaces a group's engine and applier with the rebuilt ones.
     interface Installer {
         void install(GroupEngine engine, GroupApplier applier);
     }

@@ -2,12 +2,14 @@ package io.mainstay.kernel.group;
 
 import java.util.concurrent.TimeUnit;
 
-/// A raft group with a member on this node: what everybody may ask, and its two halves, which a rebuild replaces.
+/// The scheduler's handle for a raft group with a replica on this node. Holds the shared
+/// [LocalGroup] and the current engine and applier, which a rebuild replaces.
 final class GroupRunner {
 
     private static final long MAX_WAIT_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    /// What nobody tells a group, such as how the journal grows, it sees with the first turn after so long.
+    /// Max time that an idle group is skipped. This bounds how late it notices changes that are not
+    /// signaled, such as journal growth.
     private static final long MAX_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LocalGroup group;
@@ -16,7 +18,7 @@ final class GroupRunner {
     private volatile GroupApplier applier;
     private boolean ready;
 
-    // Of the driver.
+    // Confined to the driver thread.
     private long dueAt;
     private long idleUntil;
 
@@ -27,7 +29,7 @@ final class GroupRunner {
         this.rebuilder = rebuilderFactory.create(this::install);
     }
 
-    /// Makes what brings the group back, given where its new halves go.
+    /// Creates the group's rebuilder, given the callback that installs the new engine and applier.
     interface RebuilderFactory {
         GroupRebuilder create(GroupRebuilder.Installer installer);
     }
@@ -53,17 +55,18 @@ final class GroupRunner {
         return applier;
     }
 
-    /// Whether the driver may pass it over: most groups have nothing to do in most turns, and to ask each of their parts costs as much as the work of the others.
+    /// Whether the driver may skip this group. Most groups are idle in most iterations, and polling
+    /// all their components would cost as much as the work of the active ones.
     boolean isIdle(long now) {
         return !group.active && now - idleUntil < 0;
     }
 
-    /// When it wants its next turn, if nothing happens.
+    /// Returns the time of the next iteration, unless an event comes first.
     long dueAt() {
         return dueAt;
     }
 
-    /// The turn of the driver's half.
+    /// Runs one driver iteration for this group.
     void tick(long now) {
         group.active = false;
         long wait = Math.min(Math.min(engine.tick(), rebuilder.tick()), MAX_WAIT_NANOS);
@@ -77,8 +80,8 @@ final class GroupRunner {
         return !ready || applier.applyCheapRound();
     }
 
-    /// Apply thread: true once, when the group is [served][LocalGroup#isReady] for the first time
-    /// or is [broken][#isBroken].
+    /// Returns true once, when the group first becomes [ready][LocalGroup#isReady] or
+    /// [broken][#isBroken]. Apply thread only.
     boolean becomesReady() {
         if (ready || !(group.isReady() || isBroken())) {
             return false;

@@ -16,12 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// What a group is made of before its engine starts.
+/// The persistent parts of a raft group: snapshots, log, payloads and election state. They are
+/// opened before the engine starts.
 record GroupStorage(
         int id, SnapshotStore snapshots, JournalRaftLog log, JournalPayloadStore payloads, JournalStateStore store) {
 
-    /// @param bootstrappedHere whether the group began on this node: then it has a snapshot from
-    ///     the first moment
+    /// @param bootstrappedHere whether this node bootstrapped the group, in which case a snapshot
+    ///     always exists
     static GroupStorage open(
             int id,
             int nodeId,
@@ -40,7 +41,7 @@ record GroupStorage(
                 wiring.newStateStore(id, nodeId, journal));
     }
 
-    /// Takes the group's records of the journal.
+    /// Returns the handler that replays the group's journal records.
     Journal.ReplayHandler replay() {
         return new RecordReplay();
     }
@@ -67,8 +68,9 @@ record GroupStorage(
             }
         }
 
-        /// Of moved bodies, and of a batch below the snapshot, nothing is needed but bodies. A batch also says how long its entries are, from which
-        /// addresses before it follow: if it does not say that any more, it is needed.
+        /// Tolerates corruption in records that are needed only for their payloads: relocated
+        /// blocks, and batches below the snapshot. Such a batch must still have intact entry
+        /// lengths, because earlier addresses are derived from them.
         @Override
         public boolean onCorruptRecord(
                 RecordType type,
@@ -105,29 +107,32 @@ record GroupStorage(
         }
     }
 
-    /// Whether a program that does not know groups of this kind was started on the directory: it deletes their snapshots and lets their records go. Nobody could put anything into
-    /// the group before all nodes were to know it, so nothing is lost with it.
+    /// Whether an earlier release, which does not know this kind of group, ran on the directory. It
+    /// deletes the group's snapshots and releases its records. No data is lost: the group accepts
+    /// no writes until all nodes support it.
     boolean wasDeletedByEarlierRelease() {
         return GroupKind.of(id) == GroupKind.SINGLE
                 && snapshots.latest().isEmpty()
                 && log.startOffset() > 0;
     }
 
-    /// As if it had never been there.
+    /// Discards the log and the payloads, as if the group had never been hosted here.
     void reset() {
         log.resetToSnapshot(SnapshotStore.INITIAL);
         payloads.discardAll();
     }
 
-    /// At the first start of a node: the voter set (one voter, in a node of its own), written as the snapshot before the first entry, so
-    /// that the group can become larger later without reformatting.
+    /// Writes the initial voter set at a node's first start, as the snapshot before the first
+    /// entry. A standalone node has one voter; storing it lets the group grow later without
+    /// reformatting.
     void bootstrapIfNew(InitialVoters initialVoters) {
         if (snapshots.latest().isEmpty()) {
             writeInitialSnapshot(SnapshotStore.INITIAL, initialVoters);
         }
     }
 
-    /// Writes the snapshot that the group begins with. The state of one behind the first entry is written before.
+    /// Writes the manifest of the group's initial snapshot. If its offset is not 0, the caller must
+    /// write the state first.
     void writeInitialSnapshot(OffsetAndEpoch id, InitialVoters initialVoters) {
         try (RecordsSnapshotWriter<ByteBuffer> writer =
                 new RecordsSnapshotWriter.Builder()

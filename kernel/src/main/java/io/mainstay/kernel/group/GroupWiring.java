@@ -3,7 +3,8 @@ package io.mainstay.kernel.group;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 
-/// How the raft groups of a node are put together and with whom they talk. A test replaces parts of it.
+/// Supplies the peer link, the settings and the replaceable components of a node's raft groups.
+/// Tests override parts of it.
 class GroupWiring {
 
     private final PeerLink link;
@@ -20,7 +21,7 @@ class GroupWiring {
         return link;
     }
 
-    /// No other node waits for what this one says. That may change.
+    /// Whether this node currently has no peers, so that no other node waits for its responses.
     boolean isStandalone() {
         return link.peers().isEmpty();
     }
@@ -46,7 +47,7 @@ class GroupWiring {
         return largeCommands;
     }
 
-    /// The voters of a group that has no log yet.
+    /// Returns the voters of a group that has no log yet.
     InitialVoters initialVoters(NodeIdentity identity) {
         return InitialVoters.soleVoter(identity);
     }

@@ -4,82 +4,91 @@ import io.mainstay.kernel.journal.Journal;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// What may leave this node, or be shown on it, before the journal is synced, and when a command that another node passed on may happen: the safety of the
-/// group commit and of forwarding, in one place.
+/// The safety rules of group commit and proposal forwarding, in one place. They decide what may be
+/// sent or made visible before the journal is synced, and when a forwarded proposal may be
+/// appended.
 ///
-/// Every message *needs* a journal position and leaves when [Journal#synced()] is at least that. The engine believes that what it wrote is
-/// durable on return; these rules make that true for everybody who could notice.
+/// Every outgoing message requires a journal position, and is held until [Journal#synced()] reaches
+/// it. The engine assumes that its writes are durable on return; these rules make that true for
+/// every observer.
 class HoldRules {
 
-    /// Rule 1: a request leaves when everything is synced that the journal held when it was made. A FETCH request is the acknowledgement of
-    /// what was fetched before, a VOTE request carries our own vote, BEGIN and END tell of a term.
+    /// Rule 1: a request is held until everything that the journal contained at its creation is
+    /// synced. A FETCH request acknowledges the entries fetched before, a VOTE request implies our
+    /// own vote, and BEGIN and END announce a term.
     long requestSyncPosition(ApiKeys api, long journalEnd) {
         return journalEnd;
     }
 
-    /// Rule 1 for answers: a granted vote, a term that was joined.
+    /// Rule 1 for responses, which may grant a vote or acknowledge a term.
     long responseSyncPosition(ApiKeys api, long journalEnd) {
         return journalEnd;
     }
 
-    /// Rule 2, the exception that lets followers write while the leader's own sync runs: a leader's batches may leave at once if everything
-    /// below the high watermark that goes with them is synced here, and the group's last election state too. Without the latter this
-    /// node could lead the same term a second time with another log.
+    /// Rule 2, the exception that lets followers write in parallel with the leader's sync. A fetch
+    /// response may be sent once everything below its high watermark and the group's last election
+    /// state are synced locally. Without the election state, this node could lead the same term
+    /// again with a different log.
     ///
-    /// @param committed the position behind the last batch below the high watermark of the answer
-    /// @param election the position behind the group's last election state
+    /// @param committed the journal position after the last batch below the response's high
+    ///     watermark
+    /// @param election the journal position after the group's last election state
     long fetchResponseSyncPosition(long committed, long election) {
         return Math.max(committed, election);
     }
 
-    /// Rule 3: only what is synced here is applied, shown and answered. The leader counts its own unsynced end for the high watermark.
+    /// Rule 3: only locally synced entries are applied, published and acknowledged. This is needed
+    /// because the leader counts its own unsynced log end toward the high watermark.
     long visiblePosition(Journal journal) {
         return journal.synced();
     }
 
-    /// The exception to rule 3: a lone voter shows what its proposer wanted kept in memory only, as nobody else has another log. What a power cut takes of it
-    /// is the end of the log, so nothing stands behind a hole.
+    /// The exception to rule 3: a sole voter applies memory-only entries before the sync, since no
+    /// other replica has a log that could differ. A power failure loses only a suffix of the log,
+    /// so no gap can occur.
     boolean mayApplyUnsynced(int voters) {
         return voters == 1;
     }
 
-    /// Rule 5: a snapshot counts once the entries in it are synced; before that a power cut could
-    /// take entries whose commands the snapshot holds.
+    /// Rule 5: a snapshot becomes valid once its entries are synced. Otherwise a power failure
+    /// could lose entries whose effects the snapshot contains.
     ///
-    /// @param position the position behind the last entry in it
+    /// @param position the journal position after the snapshot's last entry
     long snapshotSyncPosition(long position) {
         return position;
     }
 
-    /// Rule 4: a read is served when so many of the voters, the leader included, say that it leads.
+    /// Rule 4: a read is served once this many voters, including the leader, have confirmed the
+    /// leadership.
     int requiredConfirmations(int voters) {
         return voters / 2 + 1;
     }
 
-    /// Rule 6: a command that was submitted elsewhere is appended in the term for which it was sent
-    /// and in no other, so that its sender can tell from the log that it did not happen.
+    /// Rule 6: a forwarded proposal is appended only in the term it was sent for, so that its
+    /// sender can deduce from the log that it was not applied.
     ///
-    /// @param leaderTerm the term that is led here, or -1
+    /// @param leaderTerm the term that this replica leads, or -1
     boolean acceptsTerm(int leaderTerm, int proposalTerm) {
         return leaderTerm == proposalTerm;
     }
 
-    /// Rule 7: and once, however often it is sent.
+    /// Rule 7: a forwarded proposal is appended at most once, however often it is sent.
     ///
-    /// @param seenBefore whether it was taken in this term
+    /// @param seenBefore whether it was already handled in this term
     boolean isDuplicate(boolean seenBefore) {
         return seenBefore;
     }
 
-    /// Rule 8: its sender sends it for another term when everything of the term before is applied
-    /// here and it was not among it.
+    /// Rule 8: the sender resends a proposal for a new term only after it has applied the whole
+    /// earlier term without finding it.
     ///
-    /// @param publishedTerm the highest term of which something is applied
+    /// @param publishedTerm the highest term with an applied entry
     boolean isTermOver(int proposalTerm, int publishedTerm) {
         return proposalTerm < publishedTerm;
     }
 
-    /// Rule 9: a snapshot of another member is taken over when everything that it needs is here and synced: after that this member counts for what the snapshot holds.
+    /// Rule 9: another replica's snapshot is installed only when all its payloads and files are
+    /// synced locally. From then on this replica counts as having the snapshot's content.
     boolean mayInstallSnapshot(boolean complete) {
         return complete;
     }

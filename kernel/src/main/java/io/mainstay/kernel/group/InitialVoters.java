@@ -11,21 +11,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// The voters that a group begins with; later ones stand in its log.
+/// The voters with which a raft group is bootstrapped. Later voter sets are stored in its log.
 record InitialVoters(List<Voter> all) {
 
     private static final String ANY_PEER = "any-peer";
 
-    /// The address that a lone voter writes into its voter set; a node that is joined by others changes it.
+    /// The address that a sole voter writes into its voter set; it changes when other nodes join.
     private static final InetSocketAddress SOLE_VOTER_ADDRESS =
             InetSocketAddress.createUnresolved("localhost", 7000);
 
-    /// Of a node that joined, as it is written into voter sets. Links go by node ids and know where those are: see [PeerLink#peers].
+    /// Returns the placeholder address of a joined node in voter sets. Links route by node id and
+    /// know the real addresses, see [PeerLink#peers].
     static InetSocketAddress addressOf(int node) {
         return InetSocketAddress.createUnresolved("node-" + node, node);
     }
 
-    /// What a voter set says of a node that joined.
+    /// Returns the endpoints of a joined node in voter sets.
     static Endpoints joinedEndpoints(int node) {
         return Endpoints.fromInetSocketAddresses(Map.of(PeerChannel.LISTENER, addressOf(node)));
     }
@@ -52,13 +53,14 @@ record InitialVoters(List<Voter> all) {
         return VoterSet.fromMap(nodes);
     }
 
-    /// Whom a member asks that knows no leader: one peer after the other, whoever they are at that time.
+    /// Placeholder bootstrap addresses for a replica that knows no leader. They resolve round-robin
+    /// to the current peers.
     private static final List<InetSocketAddress> ANY_PEER_ADDRESSES =
             IntStream.range(0, 5)
                     .mapToObj(index -> InetSocketAddress.createUnresolved(ANY_PEER, index + 1))
                     .toList();
 
-    /// The node at that address, or -1.
+    /// Returns the id of the node at that address, or -1.
     ///
     /// @param peers ids of the nodes that this one has links to
     int idOf(String host, int port, List<Integer> peers) {
@@ -73,7 +75,7 @@ record InitialVoters(List<Voter> all) {
         return -1;
     }
 
-    /// Where `node` can be reached.
+    /// Returns the endpoints of `node`.
     Endpoints endpointsOf(int node) {
         return all.stream()
                 .filter(voter -> voter.id == node)
@@ -82,12 +84,13 @@ record InitialVoters(List<Voter> all) {
                 .orElseGet(Endpoints::empty);
     }
 
-    /// Whom a member asks that knows no leader.
+    /// Returns the addresses that a replica contacts when it knows no leader.
     List<InetSocketAddress> bootstrapAddresses() {
         return all.size() == 1 ? ANY_PEER_ADDRESSES : all.stream().map(Voter::address).toList();
     }
 
-    /// @param directoryId which data directory of the node is meant: an emptied one is somebody else
+    /// @param directoryId the id of the node's data directory; a wiped directory is a different
+    ///     voter
     /// @param address unresolved
     record Voter(int id, Uuid directoryId, InetSocketAddress address) {
 

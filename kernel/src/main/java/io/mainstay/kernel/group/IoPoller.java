@@ -1,22 +1,22 @@
 package io.mainstay.kernel.group;
 
-/// The thread that reads and writes the frames of raft groups, as a place for their driver: a frame that had to wake another thread, on its way in and out, would cost twice as
-/// much. While the driver works, frames wait.
+/// The network thread that reads and writes raft frames, which also hosts the driver. Waking
+/// another thread for each incoming and outgoing frame would double its cost. No I/O happens while
+/// the driver works.
 public interface IoPoller {
 
-    /// Runs `driver` on that thread, which carries frames only when it [is told to][#poll] until
-    /// that ends. Once.
+    /// Runs `driver` on the network thread. Until it returns, that thread does I/O only in [#poll].
+    /// Called once.
     void runDriver(Runnable driver);
 
-    /// Takes what has come and sends what waits. The driver only.
+    /// Reads incoming frames and sends queued ones. Driver thread only.
     ///
-    /// @param nanos how long it may wait for something to come, or to be [roused][#wakeup]; 0 or
-    ///     less: not at all
+    /// @param nanos max time to wait for input or for a [#wakeup]; 0 or less does not wait
     void poll(long nanos);
 
-    /// Ends the present wait of [#poll], or the next one. Any thread.
+    /// Ends the current wait in [#poll], or else the next one. Any thread.
     void wakeup();
 
-    /// What was handed over leaves now, not with the next [#poll]. Any thread.
+    /// Sends queued frames now instead of in the next [#poll]. Any thread.
     void flush();
 }

@@ -18,24 +18,26 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/// [PayloadStore] of one group: the records with bodies that lie in the journal, whether the
-/// group's log still has them or not. Their ranges of addresses do not overlap.
+/// The [PayloadStore] of one raft group: an index of the journal records that hold payloads,
+/// including records that are no longer part of the raft log. Their address ranges do not overlap.
 ///
-/// At a start the journal's batches are noted as they are replayed; their addresses follow from the
-/// snapshot, which says how long the sequence was at its end. Blocks of moved bodies say themselves
-/// which range they stand for. From then on the apply thread, which alone changes anything, adds
-/// what it applies.
+/// At startup, the replay collects the journal's batches. Their addresses are derived from the
+/// snapshot, which stores the total entry bytes up to its offset. Blocks of relocated payloads
+/// store their own address range. After that the apply thread, the only writer, adds each batch
+/// that it applies.
 final class JournalPayloadStore implements PayloadStore {
 
     private static final int MAX_RELOCATED_RECORDS = 4_096;
 
-    /// Bytes of batches that are kept before it is asked what of them is needed.
+    /// Bytes of newly cached batches that trigger an eviction check.
     private static final long EVICTION_BYTES = 4 << 20;
 
-    /// As many batches are asked for, too: what is still here when the collector comes must be copied, and a single message is a dozen objects.
+    /// Number of newly cached batches that also triggers one. The garbage collector must copy
+    /// whatever is still cached, and a single message is a dozen objects.
     private static final int EVICTION_BATCHES = 512;
 
-    /// Where an old message is still wanted it is asked less and less often, up to this.
+    /// While an old message blocks eviction, the check backs off exponentially up to this number of
+    /// batches.
     private static final int MAX_EVICTION_BATCHES = 64 << 10;
 
     private final int group;
@@ -43,59 +45,62 @@ final class JournalPayloadStore implements PayloadStore {
     private final PayloadCache cache;
     private final ConcurrentSkipListMap<Long, PayloadSpan> byStart = new ConcurrentSkipListMap<>();
 
-    /// The same by the end of the first record.
+    /// The same spans, keyed by the end position of their first record.
     private final TreeMap<Long, PayloadSpan> byRecordEnd = new TreeMap<>();
 
-    /// What was applied, in order, and is not packed: most of it is still in memory.
+    /// Applied extents that are not packed yet, in order. Most are still cached.
     private final ArrayDeque<PayloadExtent> unpacked = new ArrayDeque<>();
 
-    /// Bytes that were kept since it was asked what is needed.
+    /// Bytes cached since the last eviction check.
     private long bytesSinceEviction;
 
-    /// Batches likewise.
+    /// Batches cached since the last eviction check.
     private int batchesSinceEviction;
 
     private int evictionThreshold = EVICTION_BATCHES;
 
-    /// What is no longer in memory and will be packed.
+    /// Evicted extents that wait to be packed.
     private final List<PayloadExtent> packing = new ArrayList<>();
 
     private final PackedExtents.Builder builder;
 
     private final PayloadReplay replay;
 
-    /// Blocks that another member gave for a snapshot that was not taken over yet.
+    /// Blocks received from another replica for a snapshot that is not installed yet.
     private final ReceivedPayloadBlocks received = new ReceivedPayloadBlocks();
 
-    /// More of them may come: none is given up, and nothing is moved meanwhile.
+    /// Whether more blocks may arrive. Meanwhile no received block is released and no relocation
+    /// starts.
     private volatile boolean receiving;
 
-    /// The last move that was begun.
+    /// The most recently started relocation.
     private @Nullable PayloadRelocation relocation;
 
-    /// Where damaged batches end in the journal.
+    /// The journal end positions of corrupt batches.
     private final TreeSet<Long> corruptBatches = new TreeSet<>();
 
-    /// Ranges of addresses whose blocks are damaged.
+    /// The address ranges of corrupt blocks.
     private final NavigableMap<Long, Long> corruptBlocks = new ConcurrentSkipListMap<>();
 
-    /// Where the first record lies, or [#NO_POSITION].
+    /// The journal position of the oldest record, or [#NO_POSITION].
     private volatile long oldest = NO_POSITION;
 
     private volatile @Nullable PayloadRepair repair;
 
     static final long NO_POSITION = Long.MAX_VALUE;
 
-    /// Bytes of all entries in the last snapshot that is durable.
+    /// Total entry bytes of the last durable snapshot.
     private long snapshotBytes;
 
-    /// The last offset that any block was decided at: a state before that may still name bodies that are gone.
+    /// The highest liveness offset of any block. A state before this offset may still refer to
+    /// released payloads.
     private long livenessOffset = -1;
 
-    /// The record that this thread has read last: who reads a backlog reads its neighbours next, and several do so at different places.
+    /// The record that this thread read last. A reader of a backlog reads adjacent payloads next,
+    /// and several readers are at different addresses.
     private final ThreadLocal<@Nullable LoadedRecord> lastLoaded = new ThreadLocal<>();
 
-    /// @param local whether it is from the disk of this member
+    /// @param local whether the record was read from this replica's disk
     private record LoadedRecord(long start, long end, PayloadRecord.Content content, boolean local) {
         boolean covers(long address) {
             return address >= start && address < end;
@@ -110,7 +115,7 @@ final class JournalPayloadStore implements PayloadStore {
         this.replay = new PayloadReplay(cache.extentsPerRun());
     }
 
-    /// Takes one record of the journal's replay.
+    /// Handles one record of the journal replay.
     void onReplay(
             RecordType type, long baseOffset, long lastOffset, long recordEnd, ByteBuffer content) {
         switch (type) {
@@ -131,17 +136,19 @@ final class JournalPayloadStore implements PayloadStore {
         }
     }
 
-    /// A batch that was replayed is damaged: its place is known, its bytes are lost.
+    /// Marks a replayed batch as corrupt: its location is known, but its content is lost.
     void onCorruptBatch(long recordEnd) {
         corruptBatches.add(recordEnd);
     }
 
-    /// A block of moved bodies is damaged: what is needed of these addresses is lost, if no older record has it.
+    /// Marks a block of relocated payloads as corrupt. Its live payloads are lost unless an older
+    /// record still has them.
     void onCorruptBlock(long start, long end) {
         corruptBlocks.put(start, Math.max(end, corruptBlocks.getOrDefault(start, 0L)));
     }
 
-    /// First and last (exclusive) address in turn of what is damaged and was found so by a replay. Apply thread.
+    /// Returns the address ranges that the replay found corrupt, as alternating start and end
+    /// (exclusive). Apply thread only.
     List<Long> corruptRanges() {
         List<Long> ranges = new ArrayList<>();
         if (!corruptBatches.isEmpty()) {
@@ -152,7 +159,7 @@ final class JournalPayloadStore implements PayloadStore {
                 }
             }
         }
-        // Where an older record has the bytes, nothing is lost.
+        // Skip the ranges that an older record still covers.
         corruptBlocks.forEach(
                 (start, end) -> {
                     long from = start;
@@ -179,12 +186,14 @@ final class JournalPayloadStore implements PayloadStore {
         }
     }
 
-    /// The log begins anew at a snapshot that another member sent: where the batches before it stand in the sequence is not known.
+    /// Discards the replayed batches because the log was reset to another replica's snapshot. Their
+    /// addresses cannot be derived any more.
     void discardReplayed() {
         replay.discardFrom(0);
     }
 
-    /// The group is as if it had never been here: what its addresses hold from now on is something else.
+    /// Discards everything, as if the group had never been hosted here. Its addresses will refer to
+    /// different data.
     void discardAll() {
         replay.discardFrom(0);
         discardBlocks();
@@ -197,15 +206,16 @@ final class JournalPayloadStore implements PayloadStore {
         livenessOffset = -1;
     }
 
-    /// The state is that of a snapshot: what comes behind it is applied (again) and added then.
+    /// Resets the index to a restored snapshot. Later batches are added when they are applied or
+    /// reapplied.
     ///
-    /// @param offset the first one that the snapshot does not contain
-    /// @param length of the sequence of all entries before `offset`
+    /// @param offset the first offset that the snapshot does not contain
+    /// @param length total bytes of all entries before `offset`
     void onRestored(long offset, long length) {
         unpacked.clear();
         packing.clear();
         if (!builder.isEmpty()) {
-            // What was put together stands for nothing any more.
+            // Discard the partly built run, which is stale.
             builder.build();
         }
         unpack(length, length + 1);
@@ -217,15 +227,18 @@ final class JournalPayloadStore implements PayloadStore {
         byRecordEnd.clear();
         byStart.values().forEach(span -> byRecordEnd.put(span.firstRecordEnd(), span));
         updateOldestPosition();
-        // Not before they are counted there: the journal is held by one of both.
+        // Release them only now that the index has them: one of the two must always retain their
+        // journal records.
         received.release(done);
         snapshotBytes = length;
     }
 
-    /// The newest block of a range counts. An older one that reaches beyond it was written for a group that was rebuilt before it was used: it replaced nothing.
-    /// What stands for more than the snapshot has came from another member, for a later one.
+    /// Adds the replayed and received blocks to the index. The newest block of a range wins. An
+    /// older block that overlaps it was written just before a rebuild and never replaced any
+    /// record. Blocks beyond the end of the snapshot came from another replica, for a later
+    /// snapshot.
     ///
-    /// @return those that are not kept for later
+    /// @return the blocks that need not be kept for a later snapshot
     private List<PayloadBlock> restoreBlocks(long length) {
         received.add(replay.takeBlocks());
         List<PayloadBlock> done = new ArrayList<>();
@@ -250,23 +263,25 @@ final class JournalPayloadStore implements PayloadStore {
         return done;
     }
 
-    // --- from another member ---------------------------------------------------------------------
+    // --- snapshot transfer -----------------------------------------------------------------------
 
-    /// Blocks of another member come from here on, or no more. Driver thread.
+    /// Marks the start or end of a block transfer from another replica. Driver thread only.
     void setReceiving(boolean active) {
         receiving = active;
     }
 
-    /// Another member gave this block for a snapshot that is about to be taken over; it was appended to the journal. Driver thread.
+    /// Adds a block that was received for a snapshot about to be installed, and is appended to the
+    /// journal. Driver thread only.
     void onBlockReceived(PayloadBlock block) {
         received.add(List.of(block));
     }
 
-    /// First and last (exclusive) address in turn of what has to come from another member before a snapshot of its can be taken over: all that no block stands for. Where
-    /// the batches of this member's own log stand in the sequence would not be known after a start.
+    /// Returns the address ranges to fetch before another replica's snapshot can be installed, as
+    /// alternating start and end (exclusive). These are all ranges that no block covers. Batches of
+    /// the local log do not count, because their addresses could not be derived after a restart.
     ///
-    /// @param length of the sequence of all entries in the snapshot
-    /// @return null if it cannot be said yet
+    /// @param length total entry bytes of the snapshot
+    /// @return null while a relocation is in progress
     @Nullable List<Long> missingRanges(long length) {
         if (relocation != null && !relocation.isFinished()) {
             return null;
@@ -302,7 +317,7 @@ final class JournalPayloadStore implements PayloadStore {
         oldest = byRecordEnd.isEmpty() ? NO_POSITION : byRecordEnd.firstEntry().getValue().position();
     }
 
-    /// Apply thread: a batch with bodies was applied.
+    /// Adds an applied batch that holds payloads. Apply thread only.
     void onApplied(long start, BatchRef ref, MemoryRecords records) {
         PayloadExtent extent = PayloadExtent.of(start, ref, records);
         byStart.put(start, extent);
@@ -321,14 +336,13 @@ final class JournalPayloadStore implements PayloadStore {
         }
     }
 
-    /// True now and then, when it is worth while to ask the machines what they need and to call
-    /// [#evictBefore].
+    /// Whether enough was cached to justify querying the state machines and calling [#evictBefore].
     boolean isEvictionDue() {
         return bytesSinceEviction >= EVICTION_BYTES || batchesSinceEviction >= evictionThreshold;
     }
 
-    /// What lies below `address` is not read soon: its bytes go from memory. It still holds the
-    /// journal until [#releaseBefore].
+    /// Evicts the payloads below `address` from memory, since they will not be read soon. Their
+    /// journal records are retained until [#releaseBefore].
     void evictBefore(long address) {
         bytesSinceEviction = 0;
         batchesSinceEviction = 0;
@@ -348,10 +362,12 @@ final class JournalPayloadStore implements PayloadStore {
         builder.add(extent);
         if (builder.isFull()) {
             PackedExtents run = builder.build();
-            // Those that were given up meanwhile stay so, and the few beside them as they are.
+            // If any extent was released meanwhile, leave the others unpacked: the run would bring
+            // it back.
             if (packing.size() > 1
                     && packing.stream().allMatch(one -> byStart.get(one.start()) == one)) {
-                // The run first: who looks meanwhile finds one of them.
+                // Insert the run first, so that a concurrent reader finds either the run or the
+                // extent.
                 byStart.put(run.start(), run);
                 packing.forEach(one -> byRecordEnd.remove(one.recordEnd()));
                 packing.stream().skip(1).forEach(one -> byStart.remove(one.start()));
@@ -361,7 +377,7 @@ final class JournalPayloadStore implements PayloadStore {
         }
     }
 
-    /// Puts the records of runs that reach into the range, or lie in it, in the place of the runs.
+    /// Replaces each run that overlaps the range with its individual extents.
     private void unpack(long from, long to) {
         Map.Entry<Long, PayloadSpan> before = byStart.lowerEntry(from);
         if (before != null && before.getValue().end() > from) {
@@ -375,7 +391,7 @@ final class JournalPayloadStore implements PayloadStore {
             List<PayloadExtent> records = new ArrayList<>();
             run.forEach(records::add);
             byRecordEnd.remove(run.firstRecordEnd());
-            // The first one last, as it takes the run's place.
+            // Insert the first extent last, because it overwrites the run's entry.
             for (PayloadExtent journalRecord : records.reversed()) {
                 byStart.put(journalRecord.start(), journalRecord);
                 byRecordEnd.put(journalRecord.recordEnd(), journalRecord);
@@ -383,19 +399,19 @@ final class JournalPayloadStore implements PayloadStore {
         }
     }
 
-    /// Apply thread: a snapshot is durable, and no older one is used again.
+    /// Called when a snapshot is durable and older ones will not be used again. Apply thread only.
     ///
-    /// @param entryBytes bytes of all entries in it
+    /// @param entryBytes total entry bytes of the snapshot
     void onSnapshotDurable(long entryBytes) {
         snapshotBytes = entryBytes;
         if (!received.isEmpty() && !receiving) {
-            // The log brought what they were to bring.
+            // The log has delivered these payloads, so the received blocks are obsolete.
             received.release(
                     received.all().stream().filter(block -> block.end() <= entryBytes).toList());
         }
     }
 
-    /// Nothing below `address` is needed any more. Apply thread.
+    /// Releases the records below `address`, which hold no live payload. Apply thread only.
     void releaseBefore(long address) {
         while (true) {
             Map.Entry<Long, PayloadSpan> first = byStart.firstEntry();
@@ -408,16 +424,16 @@ final class JournalPayloadStore implements PayloadStore {
         updateOldestPosition();
     }
 
-    /// The oldest record and those that follow it both in the journal and in the order of
-    /// addresses, as far as a durable snapshot reaches; empty if it cannot be said yet what is
-    /// needed of them. Apply thread.
+    /// Returns the oldest record and those that follow it in both journal order and address order,
+    /// up to the last durable snapshot. Returns none if their live payloads cannot be determined
+    /// yet. Apply thread only.
     ///
-    /// @param appliedOffset the last one that was applied
-    /// @param max bytes of the records, but for the first
+    /// @param appliedOffset the last applied offset
+    /// @param max max total bytes of the records; the first record is always included
     List<PayloadRecord> oldestRecords(long appliedOffset, long max) {
         List<PayloadRecord> run = new ArrayList<>();
         if (receiving || !received.isEmpty()) {
-            // Two blocks would stand for the same range.
+            // A relocation could create a second block for a received range.
             return run;
         }
         PayloadRecord journalRecord = recordFrom(0);
@@ -439,7 +455,7 @@ final class JournalPayloadStore implements PayloadStore {
         return run;
     }
 
-    /// The first record that ends at `recordEnd` or behind.
+    /// Returns the first record that ends at or after `recordEnd`.
     private @Nullable PayloadRecord recordFrom(long recordEnd) {
         Map.Entry<Long, PayloadSpan> next = byRecordEnd.ceilingEntry(recordEnd);
         if (next != null && next.getValue() instanceof PackedExtents run) {
@@ -454,12 +470,12 @@ final class JournalPayloadStore implements PayloadStore {
         return next != null && next.getValue() == other;
     }
 
-    /// Old records are being moved. Apply thread.
+    /// Records that a relocation has started. Apply thread only.
     void onRelocationStarted(PayloadRelocation started) {
         relocation = started;
     }
 
-    /// Nothing of these records is needed any more. Apply thread.
+    /// Releases records that hold no live payload. Apply thread only.
     void release(List<PayloadRecord> records) {
         for (PayloadRecord journalRecord : records) {
             byStart.remove(journalRecord.start());
@@ -468,11 +484,13 @@ final class JournalPayloadStore implements PayloadStore {
         updateOldestPosition();
     }
 
-    /// What is needed of the ranges of these blocks is in them, durably. Apply thread.
+    /// Replaces the old records with durable blocks that hold their live payloads. Apply thread
+    /// only.
     void onRelocated(List<PayloadBlock> blocks) {
         for (PayloadBlock block : blocks) {
             unpack(block.start(), block.end());
-            // The new one first: who looks meanwhile finds one of them.
+            // Insert the block first, so that a concurrent reader finds either the block or the old
+            // record.
             PayloadSpan first = byStart.put(block.start(), block);
             if (first != null) {
                 byRecordEnd.remove(first.firstRecordEnd());
@@ -484,10 +502,10 @@ final class JournalPayloadStore implements PayloadStore {
         updateOldestPosition();
     }
 
-    /// The journal position from which on bodies are needed, or `fallback` if there are none. Any
+    /// Returns the oldest journal position that payloads need, or `fallback` if there are none. Any
     /// thread.
     long oldestPosition(long fallback) {
-        // In this order: what is received goes there before it is let go here.
+        // Read in this order: a received block is added to the index before it leaves `received`.
         long position = Math.min(received.position(), oldest);
         return position == NO_POSITION ? fallback : position;
     }
@@ -520,12 +538,13 @@ final class JournalPayloadStore implements PayloadStore {
         };
     }
 
-    /// Who is asked for what is damaged here; not before the raft group has a link.
+    /// Sets the source for payloads that are corrupt locally. Unset until the raft group has a peer
+    /// link.
     void setRepair(PayloadRepair peerRepair) {
         repair = peerRepair;
     }
 
-    /// The record's bodies, from another member if they are damaged here.
+    /// Loads a record's content, from another replica if it is corrupt locally.
     PayloadRecord.Content load(PayloadRecord journalRecord) throws IOException {
         try {
             return journalRecord.load(journal);
@@ -534,7 +553,7 @@ final class JournalPayloadStore implements PayloadStore {
         }
     }
 
-    /// @param end of the addresses that are damaged here
+    /// @param end the end of the corrupt address range
     private PayloadRecord.Content readFromPeers(long end, IOException cause) throws IOException {
         PayloadRepair peerRepair = repair;
         if (peerRepair == null) {
@@ -548,7 +567,7 @@ final class JournalPayloadStore implements PayloadStore {
         return read(address, bytes, true);
     }
 
-    /// As [#read], and nobody else is asked.
+    /// Like [#read], but never falls back to another replica.
     ByteBuffer readLocal(long address, int bytes) throws IOException {
         return read(address, bytes, false);
     }
@@ -581,7 +600,7 @@ final class JournalPayloadStore implements PayloadStore {
                 content = journalRecord.load(journal);
             } catch (IOException e) {
                 if (spanOf(address) != span) {
-                    // It was moved meanwhile.
+                    // The record was relocated meanwhile.
                     continue;
                 }
                 if (!allowRepair) {
@@ -595,7 +614,7 @@ final class JournalPayloadStore implements PayloadStore {
                 lastLoaded.set(new LoadedRecord(journalRecord.start(), journalRecord.end(), content, local));
                 return found;
             } catch (IOException e) {
-                // As above.
+                // Retry if the record was relocated meanwhile.
                 if (spanOf(address) == span) {
                     throw e;
                 }

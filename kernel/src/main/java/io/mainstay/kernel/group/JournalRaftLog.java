@@ -28,13 +28,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// One group's part of the journal, as the engine sees it: batches by offset, the epochs' first offsets, the high watermark.
+/// Implements the engine's raft log for one group on top of the shared journal. Tracks the batches
+/// by offset, the start offset of each epoch, and the high watermark.
 ///
-/// The driver thread writes; the apply thread reads batches beside it. Nothing is durable on return: what may be shown before the
-/// journal is synced is decided by [LocalGroup], and a flush asked for by the engine is the driver's at the end of its turn.
+/// The driver thread writes; the apply thread reads batches concurrently. No write is durable on
+/// return: [HoldRules] decides what may become visible before the journal is synced. The engine's
+/// flush calls are no-ops, because the driver flushes at the end of its iteration.
 class JournalRaftLog implements RaftLog {
 
-    /// The engine refuses an empty value.
+    /// The engine rejects an empty value.
     private static final byte[] PLACEHOLDER_VALUE = new byte[1];
 
     private final int group;
@@ -51,7 +53,8 @@ class JournalRaftLog implements RaftLog {
     private int startEpoch;
     private ControlRecordListener controlRecordListener = ControlRecordListener.NONE;
 
-    /// The engine's own reader of control records, which must hear of what it does not notice or need not read.
+    /// Notifies the engine's control record reader of truncations, which it would miss, and of
+    /// ranges that it can skip.
     interface ControlRecordListener {
 
         ControlRecordListener NONE =
@@ -63,12 +66,12 @@ class JournalRaftLog implements RaftLog {
                     public void onDataAppended(long from, long to) {}
                 };
 
-        /// The log was cut.
+        /// Called when the log was truncated.
         ///
-        /// @param end where it ends now, or -1 if it begins anew at a snapshot
+        /// @param end the new end offset, or -1 if the log was reset to a snapshot
         void onTruncated(long end);
 
-        /// There are no control records from `from` to `to` (exclusive), where the log ends now.
+        /// Called when the log has grown from `from` to `to` (exclusive) without control records.
         void onDataAppended(long from, long to);
     }
 
@@ -80,7 +83,7 @@ class JournalRaftLog implements RaftLog {
 
     // --- start -------------------------------------------------------------------------------
 
-    /// Takes one record of the journal's replay.
+    /// Handles one record of the journal replay.
     void onReplay(
             RecordType type,
             long baseOffset,
@@ -124,7 +127,7 @@ class JournalRaftLog implements RaftLog {
         controlRecordListener = listener;
     }
 
-    /// After the replay: what is committed is not known, only that the snapshot is.
+    /// Resets the high watermark after the replay: only the snapshot is known to be committed.
     void onReplayFinished() {
         highWatermark = startOffset;
         endAtStart = endOffset;
@@ -136,42 +139,44 @@ class JournalRaftLog implements RaftLog {
         return highWatermark;
     }
 
-    /// Where the log ended when this process began: what lies behind came to it while it ran.
+    /// Returns the end offset at the start of this process. Later entries arrived while it was
+    /// running.
     long endAtStart() {
         return endAtStart;
     }
 
-    /// Whether a leader has said in this process what is committed.
+    /// Whether a leader has reported a high watermark since this process started.
     boolean hasLeaderHighWatermark() {
         return hasLeaderHighWatermark;
     }
 
-    /// The batch that holds `offset`, or `null`.
+    /// Returns the batch that contains `offset`, or `null`.
     @org.jspecify.annotations.Nullable
     BatchRef batchContaining(long offset) {
         BatchRef batch = batches.ceiling(offset);
         return batch == null || batch.baseOffset > offset ? null : batch;
     }
 
-    /// The batch was applied: its bytes go from memory.
+    /// Evicts an applied batch's bytes from memory.
     void onApplied(BatchRef batch) {
         batches.onApplied(batch);
     }
 
-    /// The journal position behind the batch that holds `offset`; 0 if it is in a snapshot or nowhere.
+    /// Returns the journal position after the batch that contains `offset`, or 0 if the log does
+    /// not have that offset.
     long positionAfter(long offset) {
         BatchRef batch = batchContaining(offset);
         return batch == null ? 0 : batch.recordEnd;
     }
 
-    /// Of all entries that came since the start. Any thread.
+    /// Returns the total bytes appended since this log was opened. Any thread.
     long appendedBytes() {
         return appendedBytes.get();
     }
 
     // --- appends -------------------------------------------------------------------------------
 
-    /// @param records kept as they are: their memory belongs to the log from here on
+    /// @param records not copied; the log takes ownership of their buffer
     @Override
     public LogAppendInfo appendAsLeader(Records records, int epoch) {
         return append((MemoryRecords) records, epoch, false);
@@ -226,7 +231,8 @@ class JournalRaftLog implements RaftLog {
         return new LogAppendInfo(first, endOffset - 1);
     }
 
-    /// The next bytes of `all`. What a frame of another node brought is copied out of it.
+    /// Returns the next bytes of `all`. Bytes that arrived in a frame from another node are copied
+    /// out of it.
     private static ByteBuffer next(ByteBuffer all, int bytes, boolean copied) {
         ByteBuffer next = all.slice(all.position(), bytes);
         all.position(all.position() + bytes);
@@ -250,9 +256,10 @@ class JournalRaftLog implements RaftLog {
 
     // --- reads ---------------------------------------------------------------------------------
 
-    /// The engine's two readers of everything are told positions only: the reader of control records gets the next control batch or a
-    /// made-up batch at the end, the listener (ours, which reads the log itself) a made-up batch at the high watermark. So neither a start
-    /// nor an append decodes the log a second time.
+    /// Serves the engine's two unbounded readers with placeholders, so that neither a start nor an
+    /// append decodes the log twice. The control record reader gets the next control batch, or a
+    /// placeholder batch at the log end. Our listener, which reads the log directly, gets a
+    /// placeholder batch at the high watermark.
     @Override
     public LogFetchInfo read(long start, Isolation isolation, int maxBytes) {
         long end = isolation == Isolation.COMMITTED ? highWatermark : endOffset;
@@ -349,7 +356,7 @@ class JournalRaftLog implements RaftLog {
         highWatermark = Math.max(highWatermark, offset.offset());
     }
 
-    // --- cuts ----------------------------------------------------------------------------------
+    // --- truncation ----------------------------------------------------------------------------
 
     @Override
     public void truncateTo(long offset) {
@@ -366,7 +373,7 @@ class JournalRaftLog implements RaftLog {
 
     private void removeFrom(long offset) {
         batches.truncateFrom(offset);
-        // Epochs are cut even when the log ends before: KAFKA-10706.
+        // Truncate the epochs even if the log ends before that offset: KAFKA-10706.
         epochStarts.values().removeIf(start -> start >= offset);
         endOffset = Math.min(endOffset, offset);
     }
@@ -381,7 +388,7 @@ class JournalRaftLog implements RaftLog {
         return true;
     }
 
-    /// What the log had is none of it any more: it goes on behind that snapshot.
+    /// Discards the whole log; it continues after the given snapshot.
     void resetToSnapshot(OffsetAndEpoch id) {
         resetTo(id);
         controlRecordListener.onTruncated(-1);
@@ -395,7 +402,8 @@ class JournalRaftLog implements RaftLog {
                 true);
     }
 
-    /// Whether the snapshot is one of this log, rather than one that another member sent and that replaces it.
+    /// Whether the log reaches the snapshot. If not, the snapshot came from another replica and
+    /// replaces the log.
     boolean coversSnapshot(OffsetAndEpoch id) {
         int epoch = lastFetchedEpoch();
         return id.epoch() < epoch || id.epoch() == epoch && id.offset() <= endOffset;
@@ -420,7 +428,8 @@ class JournalRaftLog implements RaftLog {
         return true;
     }
 
-    /// Puts where the log starts at the end of the journal; with an empty log it needs nothing before that any more.
+    /// Appends a record with the log start offset to the journal. An empty log then needs no
+    /// earlier record.
     void writeStartRecord() {
         journal.append(
                 RecordType.START_AT,
@@ -454,13 +463,14 @@ class JournalRaftLog implements RaftLog {
         highWatermark = Math.max(highWatermark, id.offset());
     }
 
-    /// The journal position that this log still needs, or `fallback` if it is empty.
+    /// Returns the oldest journal position that this log needs, or `fallback` if it is empty.
     long oldestPosition(long fallback) {
         BatchRef first = batches.first();
         return first == null ? fallback : first.recordEnd - first.bytes - RECORD_OVERHEAD_BYTES;
     }
 
-    /// Generous bound of what a journal record has beside its payload: releasing less than possible is always safe.
+    /// A generous upper bound of a journal record's framing. Releasing less than possible is always
+    /// safe.
     static final int RECORD_OVERHEAD_BYTES = 128;
 
     // --- snapshots -----------------------------------------------------------------------------
@@ -500,14 +510,14 @@ class JournalRaftLog implements RaftLog {
 
     @Override
     public void onSnapshotFrozen(OffsetAndEpoch id) {
-        // Snapshots notes it when it freezes.
+        // SnapshotStore registers the snapshot when its writer is frozen.
     }
 
-    // --- the rest ------------------------------------------------------------------------------
+    // --- other ---------------------------------------------------------------------------------
 
     @Override
     public void flush(boolean forceFlushActiveSegment) {
-        // Group commit: the driver flushes once for all groups at the end of its turn.
+        // Group commit: the driver flushes once for all groups at the end of its iteration.
     }
 
     @Override
@@ -517,8 +527,8 @@ class JournalRaftLog implements RaftLog {
 
     @Override
     public TopicPartition topicPartition() {
-        // The engine's vote answers carry no partition, so every group is partition 0 of a topic of
-        // its own.
+        // The engine's vote responses carry no partition, so every group is partition 0 of its own
+        // topic.
         return new TopicPartition("group-" + group, 0);
     }
 

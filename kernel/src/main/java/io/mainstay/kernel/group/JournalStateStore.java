@@ -16,7 +16,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
-/// A group's term, vote and leader as records of the journal, in order with its batches. Driver thread only.
+/// Stores a group's election state (term, vote and leader) as journal records, ordered with its
+/// batches. Confined to the driver thread.
 class JournalStateStore implements QuorumStateStore {
 
     private final int group;
@@ -31,7 +32,7 @@ class JournalStateStore implements QuorumStateStore {
         this.journal = journal;
     }
 
-    /// The last state that the journal holds; called for each record of a replay.
+    /// Handles an election state record of the replay; the last one wins.
     void onReplay(ByteBuffer payload) {
         encoded = ByteBuffer.allocate(payload.remaining()).put(payload.duplicate()).flip();
     }
@@ -49,9 +50,10 @@ class JournalStateStore implements QuorumStateStore {
                                 new QuorumStateData(new ByteBufferAccessor(bytes), version))));
     }
 
-    /// What is told to an engine that starts: of a term that another member won, neither that leader nor our vote for ourselves. The
-    /// engine would come up as candidate of a term that it lost, or follow a leader that it cannot find. Forgetting is safe: that term's
-    /// election is over. A vote for somebody else is kept.
+    /// Clears the leader and our vote for ourselves if another replica won the stored term.
+    /// Otherwise the engine would start as a candidate in a term that it lost, or follow a leader
+    /// that it cannot locate. This is safe because that term's election is over. A vote for another
+    /// replica is kept.
     private ElectionState adjustForRestart(ElectionState stored) {
         if (!stored.hasLeader() || stored.isLeader(nodeId)) {
             return stored;
@@ -62,7 +64,8 @@ class JournalStateStore implements QuorumStateStore {
                 .orElseGet(() -> ElectionState.withUnknownLeader(stored.epoch(), Set.of()));
     }
 
-    /// The journal position behind the last state that was written; 0 if it was written by an earlier process.
+    /// Returns the journal position after the last written state, or 0 if an earlier process wrote
+    /// it.
     long writtenAt() {
         return writtenAt;
     }
@@ -75,7 +78,7 @@ class JournalStateStore implements QuorumStateStore {
         rewrite();
     }
 
-    /// Puts the present state at the end of the journal, so that older segments can go.
+    /// Appends the current state to the journal, so that older segments can be deleted.
     void rewrite() {
         if (encoded != null) {
             writtenAt =

@@ -5,8 +5,9 @@ import io.mainstay.platform.Clock;
 
 import java.util.concurrent.TimeUnit;
 
-/// When the journal is synced: at once if anybody waits for it. What nobody waits for is synced after a while, so that a power cut takes little of it, and before
-/// it is so much that somebody who comes then would wait for it. Driver thread only.
+/// Decides when the journal is synced. It is synced immediately if a caller waits for that. Other
+/// data is synced after a time limit, which bounds the loss in a power failure, or at a size limit,
+/// which bounds the latency of the next waiter. Confined to the driver thread.
 final class JournalSyncPolicy {
 
     private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -15,7 +16,7 @@ final class JournalSyncPolicy {
     private final Journal journal;
     private final Clock clock;
 
-    /// What was written and not synced when the present wait began lies below `waitingUpTo`.
+    /// The end of the unsynced data when the current delay started.
     private long waitingUpTo;
 
     private long waitingSince;
@@ -25,10 +26,10 @@ final class JournalSyncPolicy {
         this.clock = clock;
     }
 
-    /// After the journal was flushed: the nanoseconds until a sync is due, 0 or less if it is;
-    /// `Long.MAX_VALUE` if everything is synced.
+    /// Returns the nanoseconds until a sync is due: 0 or less if it is due now, `Long.MAX_VALUE` if
+    /// everything is synced. Call after the journal was flushed.
     ///
-    /// @param requested somebody waits for it
+    /// @param requested whether a caller waits for the sync
     long nanosUntilSync(boolean requested) {
         long end = journal.end();
         long synced = journal.synced();

@@ -57,7 +57,7 @@ final class LargeCommandReader {
         payloadBytes = 0;
     }
 
-    /// As [StateMachineSet#apply], for an entry that [belongs to a large
+    /// Like [StateMachineSet#apply], for an entry that [belongs to a large
     /// command][LogEntryCodec#isLarge].
     boolean apply(
             long offset,
@@ -94,7 +94,8 @@ final class LargeCommandReader {
         replies.add(applied.reply());
         effects.addAll(applied.effects());
         discard();
-        // The batch of this entry may also hold the last chunk, which reported itself.
+        // This entry retains no payload itself. If its batch also holds the last chunk, that chunk
+        // has already returned true.
         return false;
     }
 
@@ -112,7 +113,7 @@ final class LargeCommandReader {
         return applied;
     }
 
-    /// Whether the machine names the present payload when it is asked for one address.
+    /// Whether the state machine reports the current payload when it is queried for one address.
     private boolean reportsPayload(StateMachine<?, ?> machine, long from) {
         boolean[] reported = {false};
         machine.forEachPayload(from, from + 1, (address, bytes) -> reported[0] |= address == payloadAddress);

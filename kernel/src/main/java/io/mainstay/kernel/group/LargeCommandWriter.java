@@ -5,17 +5,18 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
-/// Cuts the large proposal at the head of a leader's queue into chunks, see [LargeCommands].
+/// Splits the large proposal at the head of a leader's queue into chunks, see [LargeCommands].
 ///
 /// The proposal stays in the queue until its last entry is appended. That keeps other proposals
-/// from getting between the chunks, and whoever rejects the queued proposals may reject this one
-/// too: without its last entry it has not happened.
+/// from getting between the chunks. A thread that rejects the queued proposals may reject this one
+/// too: without its last entry it has no effect.
 ///
 /// Confined to the driver thread.
 final class LargeCommandWriter {
 
-    /// Chunks that are appended and not applied. The log keeps those in the heap. They also share
-    /// the link to a follower with the heartbeats of all raft groups, which time out after a second.
+    /// Max chunks that are appended but not applied. The log keeps those in the heap. They also
+    /// share the link to a follower with the heartbeats of all raft groups, which time out after a
+    /// second.
     private static final int MAX_UNAPPLIED_CHUNKS = 2;
 
     private final int chunkBytes;
@@ -31,8 +32,8 @@ final class LargeCommandWriter {
         this.chunkBytes = chunkBytes;
     }
 
-    /// Whether chunks must be appended in this term before the proposal's own entry. In another
-    /// term than before the payload starts over.
+    /// Whether chunks must be appended in this term before the proposal's own entry. The payload
+    /// starts over if the term has changed.
     boolean hasChunks(Proposal proposal, int leadingTerm) {
         LargePayload payload = proposal.payload();
         if (payload == null) {
@@ -63,7 +64,7 @@ final class LargeCommandWriter {
         unapplied.add(offset);
     }
 
-    /// The proposal has left the queue.
+    /// Called when the proposal has left the queue.
     void reset() {
         current = null;
         position = 0;

@@ -6,19 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Limits and layout of commands that do not fit one entry. One instance for each node; thread-safe.
+/// Limits and layout of commands that do not fit one entry. One instance for each node;
+/// thread-safe.
 ///
-/// A large command is a small *head* and a *payload*. The leader appends the payload as
-/// consecutive entries (*chunks*) and then one last entry with the head, with no other entry of
-/// the group in between ([LargeCommandWriter]). Only the last entry changes state, so the command
-/// is atomic: chunks without it are skipped ([LargeCommandReader]).
+/// A large command is a small *head* and a *payload*. The leader appends the payload as consecutive
+/// entries (*chunks*) and then one last entry with the head, with no other entry of the group in
+/// between ([LargeCommandWriter]). Only the last entry changes state, so the command is atomic:
+/// chunks without it are skipped ([LargeCommandReader]).
 ///
 /// ```
 /// | header | chunk 0 | header | chunk 1 | header | rest | header | head |
 ///          ^ address of the payload
 /// ```
-/// All chunks but the last have the same size, so the address and the length of a payload
-/// locate every chunk without an index.
+/// All chunks but the last have the same size, so the address and the length of a payload locate
+/// every chunk without an index.
 public final class LargeCommands {
 
     /// Max bytes of a payload: 64 MiB.
@@ -89,7 +90,7 @@ public final class LargeCommands {
                         .formatted(bytes, reservedBytes.get(), maxReservedBytes));
     }
 
-    /// Whether a body of that length lies in several entries.
+    /// Whether a payload of that length spans several entries.
     boolean isChunked(int bytes) {
         return bytes > chunkBytes;
     }

@@ -4,18 +4,21 @@ import io.mainstay.common.Check;
 
 import java.util.Arrays;
 
-/// The bodies of a range of addresses that are needed: where each is and how long, in order, each once.
+/// The addresses and lengths of the live payloads in an address range, sorted and without
+/// duplicates.
 ///
 /// @param from first address of the range
-/// @param packed one number for each body: its place in the range above the lowest 24 bits, its length in them
+/// @param packed one long per payload: its length in the low 24 bits, and its address relative to
+///     `from` in the bits above
 record LivePayloads(long from, long[] packed) {
 
     private static final int LENGTH_BITS = 24;
 
-    /// No range is longer.
+    /// Max length of a range.
     static final long MAX_SPAN = 1L << (Long.SIZE - 1 - LENGTH_BITS);
 
-    /// Each chunk of a large body counts as a body of its own.
+    /// Collects the live payloads from the state machines. Each chunk of a large payload counts as
+    /// a separate payload.
     static LivePayloads of(long from, long to, StateMachineSet machines, LargeCommands layout) {
         Collector collector = new Collector(from, to);
         machines.forEachPayload(
@@ -75,7 +78,7 @@ record LivePayloads(long from, long[] packed) {
             packed[count++] = address - from << LENGTH_BITS | bytes;
         }
 
-        /// Of one that was named more than once the longest.
+        /// Sorts the payloads. If an address was reported more than once, keeps the longest.
         long[] sorted() {
             Arrays.sort(packed, 0, count);
             int kept = 0;

@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
-/// What a group's driver half ([GroupEngine]) and apply half ([GroupApplier]) share, and the door
-/// for everybody else.
+/// The local replica of a raft group. Implements [RaftGroup] for domains, and holds the state that
+/// the group's [GroupEngine] (driver thread) and [GroupApplier] (apply thread) share.
 final class LocalGroup implements RaftGroup {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalGroup.class);
@@ -49,16 +49,16 @@ final class LocalGroup implements RaftGroup {
     private final WorkSignal driverSignal;
     private final WorkSignal applySignal;
 
-    /// Set when the engine is made; another one after a rebuild.
+    /// Set when the engine is created; replaced by a rebuild.
     volatile @Nullable ReadIndex reads;
 
-    /// Replaced by a rebuild, on the driver.
+    /// Replaced by a rebuild, on the driver thread.
     volatile JournalRaftLog log;
 
-    /// As above.
+    /// Replaced by a rebuild, on the driver thread.
     volatile JournalPayloadStore payloads;
 
-    /// The term that this member leads, or -1. Written by the driver.
+    /// The term that this replica leads, or -1. Written by the driver.
     volatile int leaderTerm = -1;
 
     volatile boolean hasLiveLeader;
@@ -66,13 +66,14 @@ final class LocalGroup implements RaftGroup {
     /// See [#followers()]. Written by the driver.
     volatile List<ReplicaProgress> followers = List.of();
 
-    /// Something happened since the last turn of the driver's half, see [GroupRunner#isIdle].
+    /// Whether an event occurred since the group's last driver iteration, see [GroupRunner#isIdle].
     volatile boolean active = true;
 
-    /// The term whose leadership the listeners know of, -1 if none: everything of earlier terms is applied. Written by the apply thread.
+    /// The term whose leadership was reported to the listeners, or -1. All earlier terms are
+    /// applied. Written by the apply thread.
     volatile int notifiedTerm = -1;
 
-    /// Whether this member is the only voter. Written by the driver, some time after it changed.
+    /// Whether this replica is the only voter. Written by the driver, with some delay.
     volatile boolean soleVoter = true;
 
     volatile DiskQuorum diskQuorum = DiskQuorum.OWN_DISK_DECIDES;
@@ -83,7 +84,7 @@ final class LocalGroup implements RaftGroup {
     private volatile @Nullable Fence fence;
     private volatile boolean rebuildAborted;
 
-    /// Why nothing more of the log can be applied by this program, though nothing is wrong with it.
+    /// Set if the log has an intact entry in a format that this release cannot apply.
     private volatile @Nullable NewerFormatException newerFormat;
 
     /// See [RaftGroups#limitFormatLevel].
@@ -93,22 +94,24 @@ final class LocalGroup implements RaftGroup {
     volatile long applied = -1;
     volatile long snapshotOffset;
 
-    /// Behind the last entry of [Durability#LEADER_MEMORY] that the operating system has and a lone voter may apply before it is synced. Written by the
-    /// driver.
+    /// The offset after the last [Durability#LEADER_MEMORY] entry in the page cache, which a sole
+    /// voter may apply before the sync. Written by the driver.
     volatile long memoryOnlyEnd;
 
-    /// The last entry that the views show. After a rebuild the machines are behind it for a while.
+    /// The last offset that the views include. After a rebuild the state machines lag behind it for
+    /// a while.
     volatile long publishedOffset = -1;
 
-    /// When other members asked this one for the log last, by node: those that have what its snapshot has. Written by the driver.
+    /// The time of the last fetch by node, only for replicas whose log reaches this replica's
+    /// snapshot. Written by the driver.
     final Map<Integer, Long> fetchedAt = new ConcurrentHashMap<>();
 
     final FollowerAcks acks = new FollowerAcks();
 
-    /// Bodies need less of the journal than it was told, and the driver has not seen it yet.
+    /// Set when payloads were released and the driver has not yet released their journal records.
     final AtomicBoolean payloadsReleased = new AtomicBoolean();
 
-    /// How often the group was rebuilt. Written by the driver.
+    /// Number of rebuilds of the group. Written by the driver.
     volatile long rebuilds;
 
     private final PayloadStore payloadStore;
@@ -238,13 +241,12 @@ final class LocalGroup implements RaftGroup {
         return commit;
     }
 
-    /// Takes what was not [refused][#checkAdmission].
+    /// Queues a proposal that passed [#checkAdmission].
     void enqueue(Proposal proposal) {
         pendingBytes.addAndGet(proposal.bytes());
         proposals.add(proposal);
         if (closed) {
-            // The node stopped between the question above and here: nobody else looks at the queue
-            // any more.
+            // The node stopped after the admission check, so no other thread will drain the queue.
             rejectQueuedProposals("the node is stopping");
         }
         wakeDriver();
@@ -269,31 +271,34 @@ final class LocalGroup implements RaftGroup {
         wakeDriver();
     }
 
-    /// Apply thread: the group has a leader, and this member shows what that leader had committed when it was heard first, if anybody looks at it.
+    /// Whether the group has a leader and, if this replica serves reads, it has published what that
+    /// leader had committed at first contact. Apply thread only.
     boolean isReady() {
         if (isActiveLeader()) {
             return true;
         }
         boolean follows = leader >= 0 && leader != nodeId && !isFenced();
-        // Who wants something of queues asks their leader: a member that still gets what they hold
-        // need not be waited for.
+        // Data groups are served by their leader, so startup need not wait for a follower that is
+        // still catching up.
         return follows
                 && (info.kind() == GroupKind.QUEUES
                         || log.hasLeaderHighWatermark() && applied + 1 >= log.committedEnd());
     }
 
-    /// Leads, and everything of earlier terms is applied: leader time and reads build on that.
+    /// Whether this replica is the leader and has applied all earlier terms. Leader timestamps and
+    /// reads depend on that.
     boolean isActiveLeader() {
         return activeLeaderTerm() >= 0;
     }
 
-    /// The term in which this member takes commands, or -1.
+    /// Returns the term in which this replica accepts proposals, or -1.
     int activeLeaderTerm() {
         int ledTerm = leaderTerm;
         return notifiedTerm == ledTerm ? ledTerm : -1;
     }
 
-    /// Runs `task` on the apply thread once `offset` is applied, or `failed` if that will not happen in this process.
+    /// Runs `task` on the apply thread once `offset` is applied, or `failed` if that will not
+    /// happen in this process.
     void whenApplied(long offset, Runnable task, Consumer<String> failed) {
         applyTasks.add(offset, task, failed);
         if (closed) {
@@ -309,12 +314,13 @@ final class LocalGroup implements RaftGroup {
         return !applyTasks.isEmpty();
     }
 
-    /// Apply thread: runs what has become due.
+    /// Runs the tasks that are due. Apply thread only.
     void runApplyTasks() {
         applyTasks.runDue(applied);
     }
 
-    /// Apply thread, of a group that is fenced: nothing that waits here comes any more.
+    /// Reports the loss of leadership and fails the waiting tasks of a fenced group. Apply thread
+    /// only.
     void onApplierStopped() {
         notifyLeadershipLost(notifiedTerm);
         failApplyTasks("raft group " + name + " is fenced");
@@ -325,7 +331,7 @@ final class LocalGroup implements RaftGroup {
         applyTasks.failAll(reason);
     }
 
-    /// Apply thread.
+    /// Apply thread only.
     void notifyLeadershipGained(int gainedTerm) {
         if (gainedTerm == leaderTerm) {
             notifiedTerm = gainedTerm;
@@ -333,7 +339,7 @@ final class LocalGroup implements RaftGroup {
         }
     }
 
-    /// Apply thread.
+    /// Apply thread only.
     void notifyLeadershipLost(int ledTerm) {
         if (ledTerm >= 0 && ledTerm == notifiedTerm) {
             notifiedTerm = -1;
@@ -341,7 +347,8 @@ final class LocalGroup implements RaftGroup {
         }
     }
 
-    /// Runs what a domain gave us: its failure is its own and harms neither the group nor who waits behind it.
+    /// Runs a domain's callback and logs its exception, which must affect neither the group nor
+    /// later callbacks.
     void runCallback(String description, Runnable callback) {
         try {
             callback.run();
@@ -406,7 +413,7 @@ final class LocalGroup implements RaftGroup {
                 -1,
                 () -> {
                     listeners.add(listener);
-                    // Not leaderTerm: that is set before earlier terms are applied.
+                    // Use notifiedTerm: leaderTerm is set before earlier terms are applied.
                     if (notifiedTerm >= 0) {
                         listener.onLeadershipGained(notifiedTerm);
                     }
@@ -414,10 +421,10 @@ final class LocalGroup implements RaftGroup {
                 reason -> listeners.add(listener));
     }
 
-    /// Takes the group out of service; the others go on. What waits is answered here and by the
-    /// next turns of the driver and the apply thread, as one of them may be at work on it.
+    /// Takes the group out of service; other groups keep running. Pending requests are failed here
+    /// and in the next iterations of the driver and the apply thread, which may be working on them.
     ///
-    /// @param description what failed, for the log
+    /// @param description the activity that failed, for the log
     /// @param failedOffset the offset of the entry that could not be applied, or -1
     void fence(String description, Throwable cause, long failedOffset) {
         fence(new Fence(description, cause, failedOffset, false));
@@ -477,7 +484,8 @@ final class LocalGroup implements RaftGroup {
         return time.nowMs(soleVoter);
     }
 
-    /// Apply thread: an entry or a snapshot is of a later release. The member goes on to store and to vote; its views stay as they are, and it does not lead.
+    /// Handles an entry or snapshot that a later release wrote. The replica continues to replicate
+    /// and vote, but its views stop advancing and it does not lead. Apply thread only.
     void onNewerFormat(NewerFormatException exception, long offset) {
         if (newerFormat == null) {
             newerFormat = exception;
@@ -495,7 +503,7 @@ final class LocalGroup implements RaftGroup {
         return newerFormat;
     }
 
-    /// Driver thread: nobody tries to bring the group back any more.
+    /// Marks the group as fenced with no further rebuild attempts. Driver thread only.
     void abortRebuild() {
         rebuildAborted = true;
         forwarder.failAll("raft group " + name + " is fenced", true);
@@ -505,13 +513,14 @@ final class LocalGroup implements RaftGroup {
         return fence;
     }
 
-    /// Driver thread: the rebuild failed too.
+    /// Records the failure of a rebuild attempt. Driver thread only.
     synchronized void onRebuildFailed(Throwable cause) {
         Fence before = Check.present(fence, "group %d is not fenced", id);
         fence = new Fence("its rebuild", cause, -1, before.permanent);
     }
 
-    /// Driver thread: the group begins anew with this log, as after a restart of the node; it is still fenced.
+    /// Switches to the rebuilt log and payloads, as after a node restart. The group is still
+    /// fenced. Driver thread only.
     void resetStorage(JournalRaftLog newLog, JournalPayloadStore newPayloads) {
         log = newLog;
         payloads = newPayloads;
@@ -520,7 +529,8 @@ final class LocalGroup implements RaftGroup {
         memoryOnlyEnd = 0;
     }
 
-    /// Driver thread: back in service with new halves; false if meanwhile something happened that only a restart mends.
+    /// Returns the rebuilt group to service. Returns false if it was fenced permanently meanwhile.
+    /// Driver thread only.
     synchronized boolean unfence() {
         Fence before = Check.present(fence, "group %d is not fenced", id);
         if (before.permanent) {
@@ -531,7 +541,7 @@ final class LocalGroup implements RaftGroup {
         return true;
     }
 
-    /// After the threads have ended: answers whatever is left, and whatever still comes.
+    /// Fails all remaining and future requests. Call after the threads have stopped.
     void close() {
         closed = true;
         failProposals("the node is stopping");
@@ -545,7 +555,7 @@ final class LocalGroup implements RaftGroup {
         rejectQueuedReads(stopped);
     }
 
-    /// Answers everything that is under way: what was appended may have happened, what was not did not.
+    /// Fails all pending proposals: appended ones as unknown, queued ones as rejected.
     void failProposals(String reason) {
         rejectQueuedProposals(reason);
         pending.failAll(reason);
@@ -569,32 +579,32 @@ final class LocalGroup implements RaftGroup {
         runCallback("proposal callback", () -> proposal.completion().onComplete(outcome));
     }
 
-    /// The driver's half has something to do. Any thread.
+    /// Marks the group as active and wakes the driver. Any thread.
     void wakeDriver() {
         active = true;
         driverSignal.wake();
     }
 
-    /// Runs a task with the next turn of the driver's half. Any thread.
+    /// Runs a task in the group's next driver iteration. Any thread.
     void runOnDriver(Runnable task) {
         driverTasks.add(task);
         wakeDriver();
     }
 
-    /// Bodies need less of the journal than before. Any thread.
+    /// Notifies the driver that payloads need less of the journal than before. Any thread.
     void onPayloadsReleased() {
         payloadsReleased.set(true);
         wakeDriver();
     }
 
-    /// Who waits for an entry of the log.
+    /// Receives the outcome of a proposal that waits for its log entry.
     interface OutcomeListener {
         void onOutcome(ProposalOutcome outcome);
     }
 
-    /// Why a group is out of service.
+    /// The reason why a group is out of service.
     ///
     /// @param failedOffset the offset of the entry that could not be applied, or -1
-    /// @param permanent only a restart of the node may help
+    /// @param permanent whether only a restart of the node can help
     record Fence(String activity, Throwable cause, long failedOffset, boolean permanent) {}
 }

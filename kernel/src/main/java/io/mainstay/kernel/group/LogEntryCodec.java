@@ -2,7 +2,7 @@ package io.mainstay.kernel.group;
 
 import java.nio.ByteBuffer;
 
-/// Bytes of one entry of a group's log.
+/// Reads and writes the binary format of a raft log entry.
 ///
 /// ```
 ///  0       1      2        8       12       16       24
@@ -11,17 +11,17 @@ import java.nio.ByteBuffer;
 ///  +-------+------+--------+-------+--------+--------+--------------------------------------------------------+
 /// ```
 /// `level` is the [FormatLevel] of this header. `timeMs` is the [group's time][GroupClock] in Unix
-/// milliseconds, never decreasing. `origin` is the raft id of the node that sent the proposal to
-/// the leader and waits for the entry, `number` the one that it gave it: both zero if the leader
-/// made it itself.
+/// milliseconds and never decreases. `origin` is the raft id of the node that forwarded the
+/// proposal and waits for the entry, and `number` is that node's proposal number. Both are zero if
+/// the leader proposed the entry itself.
 ///
-/// At level 1 there was neither: the header had 12 bytes, and where the level stands now was the
-/// zero at the head of an eight-byte time.
+/// A level 1 header has 12 bytes and neither of these two fields. Its first byte is the leading
+/// zero of an eight-byte timestamp.
 ///
 /// The entries of a [large command][LargeCommands] have level 5, and flags in the second byte: 1 if
-/// the payload stays in the journal as a body, 2 in the last entry. In place of `count` stands the
-/// number of payload bytes in the entries before. Behind the header is a chunk of the payload, or
-/// in the last entry the head as one command.
+/// the payload stays in the journal, 2 in the last entry. The `count` field holds the number of
+/// payload bytes in the preceding entries. The header is followed by a chunk of the payload or, in
+/// the last entry, by the head as one command.
 final class LogEntryCodec {
 
     static final int HEADER_BYTES = 24;
@@ -39,7 +39,7 @@ final class LogEntryCodec {
 
     private LogEntryCodec() {}
 
-    /// An entry with one chunk of a large command's payload.
+    /// Encodes an entry with one chunk of a large command's payload.
     static ByteBuffer encodeChunk(long timeMs, boolean isStored, int position, ByteBuffer bytes) {
         ByteBuffer entry = ByteBuffer.allocate(HEADER_BYTES + bytes.remaining());
         writeHeader(entry, timeMs, position, 0, 0);
@@ -47,7 +47,7 @@ final class LogEntryCodec {
         return entry.position(HEADER_BYTES).put(bytes).flip();
     }
 
-    /// Writes the first bytes of the last entry of a large command.
+    /// Writes the header of the last entry of a large command.
     static void writeLastHeader(
             ByteBuffer entry, long timeMs, LargePayload payload, int origin, long number) {
         writeHeader(entry, timeMs, payload.length(), origin, number);
@@ -58,7 +58,8 @@ final class LogEntryCodec {
         entry.put(0, (byte) LargeCommands.LEVEL).put(FLAGS, (byte) flags);
     }
 
-    /// Whether the entry belongs to a large command. The next three methods are for those.
+    /// Whether the entry belongs to a large command. The next three methods apply only to such
+    /// entries.
     static boolean isLarge(ByteBuffer entry) {
         return entry.get(entry.position()) == LargeCommands.LEVEL;
     }
@@ -75,7 +76,7 @@ final class LogEntryCodec {
         return entry.getInt(entry.position() + COUNT);
     }
 
-    /// Writes the first bytes of `entry`.
+    /// Writes the header at the start of `entry`.
     static void writeHeader(ByteBuffer entry, long timeMs, int count, int origin, long number) {
         entry.putLong(0, (long) LEVEL << (TIME_BITS + Byte.SIZE) | timeMs)
                 .putInt(COUNT, count)
@@ -83,30 +84,30 @@ final class LogEntryCodec {
                 .putLong(NUMBER, number);
     }
 
-    /// @throws NewerFormatException if this program does not know the header
+    /// @throws NewerFormatException if this release does not support the header's format level
     private static int level(ByteBuffer entry) {
         int level = entry.get(entry.position()) & 0xff;
         FormatLevel.requireSupported(level);
         return level;
     }
 
-    /// The time of the entry that begins at the buffer's position.
+    /// Returns the timestamp of the entry that starts at the buffer's position.
     static long timeMs(ByteBuffer entry) {
         return entry.getLong(entry.position()) << Short.SIZE >>> Short.SIZE;
     }
 
-    /// The raft id of the member that waits for the entry, or 0.
+    /// Returns the raft id of the node that forwarded the proposal, or 0.
     static int origin(ByteBuffer entry) {
         int at = entry.position();
         return (entry.get(at) & 0xff) < LEVEL ? 0 : entry.getInt(at + ORIGIN);
     }
 
-    /// The number that the entry has there.
+    /// Returns the proposal number that the origin node assigned.
     static long proposalNumber(ByteBuffer entry) {
         return entry.getLong(entry.position() + NUMBER);
     }
 
-    /// The number of its commands; moves the position to the first of them.
+    /// Moves the buffer's position to the first command, and returns the number of commands.
     static int seekFirstCommand(ByteBuffer entry) {
         int at = entry.position();
         int header = level(entry) < LEVEL ? LEVEL_1_HEADER_BYTES : HEADER_BYTES;

@@ -1,8 +1,9 @@
 package io.mainstay.kernel.group;
 
-/// Names one state machine of a group in commands, snapshots and digests. Numbers are on disk and are never used again.
+/// Identifies a state machine of a raft group in commands, snapshots and digests. The numbers are
+/// stored on disk and are never reused.
 public enum MachineId {
-    /// What the kernel itself keeps in `meta`: members and the slot map.
+    /// The kernel's own state in `meta`: members and the slot map.
     PLACEMENT(1, FormatLevel.FIRST),
     /// Users, namespaces, permissions.
     ACCESS(2, FormatLevel.FIRST),
@@ -10,7 +11,7 @@ public enum MachineId {
     REGISTRY(3, FormatLevel.FIRST),
     /// Virtual hosts, exchanges, queues, bindings, permissions, policies of messaging; in `meta`.
     TOPOLOGY(4, FormatLevel.FIRST),
-    /// What queues hold; in the data groups.
+    /// The messages of queues; in the data groups.
     QUEUES(5, FormatLevel.FIRST),
     /// A tree of znodes with its sessions.
     COORDINATION(6, FormatLevel.CLUSTERS),
@@ -18,39 +19,39 @@ public enum MachineId {
     MEMBERS(7, FormatLevel.CLUSTERS),
     /// Routes of the gateway; in `meta`.
     ROUTES(8, FormatLevel.CLUSTERS),
-    /// Global transactions and their branches; in the groups with queues.
+    /// Global transactions and their branches; in the data groups.
     TRANSACTIONS(10, FormatLevel.CLUSTERS),
-    /// Rows that branches of Seata's transactions hold, in the group of their database.
+    /// Row locks of Seata branch transactions; in the group of their database.
     ROW_LOCKS(11, FormatLevel.AUTHORITIES),
-    /// Topics and where their partitions lie; in `meta`.
+    /// Topics and the placement of their partitions; in `meta`.
     TOPICS(12, FormatLevel.CLUSTERS),
     /// Partitions of topics; in the data groups.
     LOGS(13, FormatLevel.CLUSTERS),
-    /// Consumer groups of topics, and how far they have read; in the data groups.
+    /// Consumer groups and their committed offsets; in the data groups.
     CONSUMERS(14, FormatLevel.CLUSTERS),
-    /// Producers of topics that have names, and their transactions; in the data groups.
+    /// Transactional producers and their transactions; in the data groups.
     PRODUCERS(15, FormatLevel.CLUSTERS),
-    /// Calls to services at set times; in the first group with queues.
+    /// Scheduled calls to services; in the first data group.
     JOBS(16, FormatLevel.TOOLS),
-    /// Who may do what with topics; in `meta`.
+    /// ACLs of topics; in `meta`.
     ACLS(17, FormatLevel.TOOLS),
-    /// How much clients of topics may ask of a node; in `meta`.
+    /// Per-node quotas for clients of topics; in `meta`.
     QUOTAS(18, FormatLevel.TOOLS),
-    /// How far share groups are with partitions of topics; in the data groups.
+    /// The progress of share groups in partitions; in the data groups.
     SHARES(19, FormatLevel.TOOLS),
     /// Settings of consumer groups and share groups; in `meta`.
     GROUP_SETTINGS(20, FormatLevel.TOOLS),
-    /// Who gets messages to a topic; in the first group with queues.
+    /// Subscribers of transactional message topics; in the first data group.
     MESSAGE_TOPICS(21, FormatLevel.TOOLS),
-    /// Where services do not agree with the log of transactions; in the first group with queues.
+    /// Discrepancies between services and the transaction log; in the first data group.
     FINDINGS(22, FormatLevel.TOOLS),
-    /// A machine of tests and benches: counts and remembers what it was given.
+    /// A state machine for tests and benchmarks, which counts and records its commands.
     PROBE(127, FormatLevel.FIRST);
 
     private final int number;
     private final int since;
 
-    /// One that nodes of an earlier release do not know.
+    /// Declares a state machine that earlier releases do not know.
     MachineId(int number) {
         this(number, FormatLevel.NEWEST);
     }
@@ -65,7 +66,8 @@ public enum MachineId {
         return number;
     }
 
-    /// The [FormatLevel] from which on there is such a machine: below it has no state and gets no commands.
+    /// The [FormatLevel] that introduced the state machine. Below that level it has no state and
+    /// gets no commands.
     public int since() {
         return since;
     }

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Which versions of the raft engine's messages a node reads. Nodes tell each other when they connect, so that the newer one writes what the older
-/// one understands.
+/// The versions of the raft engine's messages that a node supports. Nodes exchange them when they
+/// connect, so that the newer node uses versions that the older one can read.
 ///
-/// @param ranges by the number of the message's kind (`api`)
+/// @param ranges the supported versions by Kafka API key
 public record MessageVersions(Map<Short, Range> ranges) {
 
-    /// What this release reads.
+    /// The versions that this release supports.
     public static final MessageVersions SUPPORTED = supported();
 
-    /// @param lowest and `highest` both belong to it
+    /// A range of versions; both bounds are inclusive.
     public record Range(short lowest, short highest) {}
 
     private static MessageVersions supported() {
@@ -40,7 +40,7 @@ public record MessageVersions(Map<Short, Range> ranges) {
         return new MessageVersions(Map.copyOf(ranges));
     }
 
-    /// The newest version of a message that both sides know, or -1.
+    /// Returns the highest version of a message that both nodes support, or -1.
     short highestCommon(short api) {
         Range theirs = ranges.get(api);
         Range own = SUPPORTED.ranges.get(api);

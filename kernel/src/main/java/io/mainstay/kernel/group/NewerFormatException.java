@@ -1,11 +1,12 @@
 package io.mainstay.kernel.group;
 
-/// What a later release wrote, in a form that this one does not know. Nothing is broken: that release can read it.
+/// Thrown for data that a later release wrote in a format that this release does not support. The
+/// data is intact, and that release can read it.
 public final class NewerFormatException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /// @param message was read, and what can be
+    /// @param message the version that was found and the versions that are supported
     public NewerFormatException(String message) {
         super(message);
     }

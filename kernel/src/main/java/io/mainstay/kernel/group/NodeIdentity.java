@@ -12,19 +12,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// Who this data directory is: written at the first start, and again when a later release brings
-/// the directory to its own format. A directory that was emptied is somebody else.
+/// The `identity` file of a data directory: its node, cluster and directory ids and its group
+/// counts. Written at the first start, and rewritten when a later release upgrades the directory's
+/// format. A wiped directory gets a new identity.
 ///
-/// @param format of the directory: 1 and 2 kept the registry in the groups with queues, see
+/// @param format the directory's format; 1 and 2 kept the registry in the data groups, see
 ///     [DirectoryUpgrade]
-/// @param nodeId this node's id among voters, 1 and up: not the text `node.id` that people gave it
-/// @param dataGroups see [RaftGroupsConfig]; the next one likewise
-/// @param joined whether the cluster was there before the directory: its groups come from other
-///     members
-/// @param dataFromOthers whether that holds for the groups with queues, since others have taken
-///     them over from a directory that founded its cluster
-/// @param dataResetPending whether what the journal has of these groups is to be forgotten with the
-///     next start: it was left here when others took them over
+/// @param nodeId this node's raft id, 1 and up; not the `node.id` string that the operator
+///     configures
+/// @param dataGroups see [RaftGroupsConfig], as for `serviceGroups`
+/// @param joined whether the node joined an existing cluster, so that its groups are replicated
+///     from other nodes
+/// @param dataFromOthers whether the data groups are replicated from other nodes although this node
+///     bootstrapped the cluster, because they were moved away since
+/// @param dataResetPending whether the next start must discard the journal's records of the data
+///     groups, which are left over from before they were moved away
 record NodeIdentity(
         int format,
         int nodeId,
@@ -36,7 +38,7 @@ record NodeIdentity(
         boolean dataFromOthers,
         boolean dataResetPending) {
 
-    /// Of a directory that founded its cluster.
+    /// Creates the identity of a directory that bootstrapped its cluster.
     NodeIdentity(
             int format,
             int nodeId,
@@ -47,7 +49,7 @@ record NodeIdentity(
         this(format, nodeId, dataGroups, serviceGroups, clusterId, directoryId, false);
     }
 
-    /// Of a directory that has all groups from the same place.
+    /// Creates the identity of a directory that either bootstrapped or joined all of its groups.
     NodeIdentity(
             int format,
             int nodeId,
@@ -68,7 +70,7 @@ record NodeIdentity(
                 false);
     }
 
-    /// The format that is written.
+    /// The current directory format.
     static final int FORMAT = 3;
 
     private static final String FILE = "identity";
@@ -78,7 +80,7 @@ record NodeIdentity(
     private static final String CHECKSUM = "crc32c";
     private static final int MAX_BYTES = 1024;
 
-    /// In the present format, with groups for queues only.
+    /// Creates an identity in the current format, without service groups.
     NodeIdentity(int nodeId, int dataGroups, String clusterId, Uuid directoryId) {
         this(FORMAT, nodeId, dataGroups, 0, clusterId, directoryId);
     }
@@ -113,7 +115,7 @@ record NodeIdentity(
         }
         NodeIdentity stored = read(disk);
         if (stored.joinsDataGroups()) {
-            // Its cluster says which groups there are.
+            // The cluster determines the number of groups.
             return configured;
         }
         int actual = stored.dataGroups;
@@ -137,7 +139,7 @@ record NodeIdentity(
         }
     }
 
-    /// The same directory after its upgrade.
+    /// Returns this identity after the format upgrade.
     NodeIdentity upgraded(int services) {
         return new NodeIdentity(
                 FORMAT,
@@ -155,12 +157,13 @@ record NodeIdentity(
         return joined || dataFromOthers;
     }
 
-    /// The same directory with members of the groups that hold queues, which others have already; none if `groups` is 0.
+    /// Returns this identity with replicas of data groups that already exist on other nodes, or
+    /// with none if `groups` is 0.
     NodeIdentity withDataGroups(int groups) {
         return withData(groups, !joined, groups > 0);
     }
 
-    /// The same directory after the journal's records of these groups were forgotten.
+    /// Returns this identity after the journal's old records of the data groups were discarded.
     NodeIdentity afterDataReset() {
         return withData(dataGroups, dataFromOthers, false);
     }
@@ -178,9 +181,11 @@ record NodeIdentity(
                 resetPending);
     }
 
-    /// The same directory, and so the same voter, in a cluster that nobody knows yet.
+    /// Returns this identity with a new cluster id. The directory id, and so the voter, stays the
+    /// same.
     ///
-    /// @param groups with queues, if the directory has none: they were on other nodes
+    /// @param groups the number of data groups to create if the directory has none because they
+    ///     were on other nodes
     NodeIdentity withNewClusterId(Platform platform, int groups) {
         return new NodeIdentity(
                 format,
@@ -194,7 +199,7 @@ record NodeIdentity(
                 dataGroups == 0 || dataResetPending);
     }
 
-    /// The raft groups with a member here, in the order of their ids.
+    /// Returns the raft groups with a replica in this directory, ordered by id.
     List<GroupInfo> groups(boolean scratch) {
         List<GroupInfo> groups = new ArrayList<>();
         groups.add(GroupInfo.of(GroupKind.META.id(1)));
@@ -211,7 +216,7 @@ record NodeIdentity(
         return groups;
     }
 
-    /// Whether this directory begins the group: the others are there before it.
+    /// Whether this directory bootstraps the group, rather than replicating it from other nodes.
     boolean bootstraps(int group) {
         return switch (GroupKind.of(group)) {
             case SCRATCH, SINGLE -> true;

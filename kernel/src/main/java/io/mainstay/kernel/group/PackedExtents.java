@@ -5,18 +5,20 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/// Batches of the log that follow each other, both in the order of addresses and in the journal, in some ten bytes each: where messages come one by one,
-/// a backlog has as many batches as messages. Immutable.
+/// A run of log batches that are consecutive by address and in the journal, delta-encoded in about
+/// ten bytes each. This keeps the index small: if messages arrive one by one, a backlog has one
+/// batch per message. Immutable.
 ///
-/// Of each batch, as numbers of seven bits a byte: bytes of addresses between it and the one before, bytes of its entries, bytes of the journal since the end of
-/// the one before, bytes of the batch, offsets since the last one of the one before.
+/// Each batch has five varints: the address gap to the previous batch, its entry bytes, the delta
+/// of its journal end position, its batch bytes, and the delta of its last offset.
 final class PackedExtents implements PayloadSpan {
 
-    /// A run is given up as a whole: it must not hold much of the journal.
+    /// Target batch bytes of a run. A run is released as a whole, so it must not retain much of the
+    /// journal.
     private static final int TARGET_BYTES = 64 << 10;
 
-    /// Of large batches, as topics have them by the million, it has so many all the same, up to
-    /// [#MAX_BYTES].
+    /// Min batches of a run, up to [#MAX_BYTES]. This also packs large batches, of which topics
+    /// have millions.
     private static final int MIN_EXTENTS = 16;
 
     private static final int MAX_BYTES = 1 << 20;
@@ -52,7 +54,8 @@ final class PackedExtents implements PayloadSpan {
         this.packed = other.packed;
     }
 
-    /// The same with another start: at a restart lengths are known before addresses are.
+    /// Returns a copy that starts at another address. During a replay, lengths are known before
+    /// addresses.
     PackedExtents withStart(long otherStart) {
         return new PackedExtents(this, otherStart);
     }
@@ -82,12 +85,12 @@ final class PackedExtents implements PayloadSpan {
         return lastOffset;
     }
 
-    /// What it takes of the heap, but for a fixed part.
+    /// Returns the heap size, excluding a fixed overhead.
     int packedBytes() {
         return packed.length;
     }
 
-    /// The batch that holds `address`, or `null` if it lies between two.
+    /// Returns the batch that contains `address`, or `null` if the address is in a gap.
     @Nullable PayloadExtent extentAt(long address) {
         for (Cursor cursor = new Cursor(); cursor.next(); ) {
             if (address < cursor.end) {
@@ -97,7 +100,7 @@ final class PackedExtents implements PayloadSpan {
         return null;
     }
 
-    /// In order.
+    /// Visits the batches in order.
     void forEach(Consumer<PayloadExtent> each) {
         for (Cursor cursor = new Cursor(); cursor.next(); ) {
             each.accept(cursor.extent());
@@ -140,7 +143,7 @@ final class PackedExtents implements PayloadSpan {
         }
     }
 
-    /// Gathers batches. One thread.
+    /// Collects batches into a run. Not thread-safe.
     static final class Builder {
         private final int maxExtents;
         private byte[] packed = new byte[1024];
@@ -160,7 +163,7 @@ final class PackedExtents implements PayloadSpan {
             this.maxExtents = maxExtents;
         }
 
-        /// What comes next belongs into another run.
+        /// Whether the next batch must start a new run.
         boolean isFull() {
             return count >= maxExtents
                     || bytes >= (count < MIN_EXTENTS ? MAX_BYTES : TARGET_BYTES);
@@ -170,7 +173,8 @@ final class PackedExtents implements PayloadSpan {
             return count == 0;
         }
 
-        /// Later in the order of addresses, positions and offsets than the one before.
+        /// Adds a batch, which must follow the previous one in address, journal position and
+        /// offset.
         void add(PayloadExtent extent) {
             if (count == 0) {
                 start = extent.start();
@@ -206,7 +210,7 @@ final class PackedExtents implements PayloadSpan {
             packed[length++] = (byte) rest;
         }
 
-        /// The run; the builder is empty then.
+        /// Returns the run and resets the builder.
         PackedExtents build() {
             PackedExtents built = new PackedExtents(this);
             length = 0;

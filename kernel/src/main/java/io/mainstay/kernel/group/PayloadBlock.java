@@ -9,16 +9,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// What was still needed of a range of addresses when older records were given up for it: a record
-/// of type [io.mainstay.kernel.journal.RecordType#BODIES], whose header has the range.
+/// The live payloads of an address range, copied so that older journal records can be released.
+/// Stored as a record of type [io.mainstay.kernel.journal.RecordType#BODIES], whose header holds
+/// the range.
 ///
 /// ```
-/// decidedAt (8) | count (4) | for each body: address (8), place behind this table (4) | bodies
+/// livenessOffset (8) | count (4) | per payload: address (8), position after this table (4) | payloads
 /// ```
-/// Big-endian, in order of address.
+/// Big-endian, in address order.
 ///
-/// @param livenessOffset the last offset that was applied when it was decided what is needed: a
-///     state behind that asks for nothing else
+/// @param livenessOffset the last applied offset when the live payloads were determined; no later
+///     state needs any other payload of the range
 record PayloadBlock(long start, long end, long recordEnd, int dataBytes, long livenessOffset)
         implements PayloadRecord {
 
@@ -41,8 +42,8 @@ record PayloadBlock(long start, long end, long recordEnd, int dataBytes, long li
         return (address, bytes) -> slice(data, address, bytes);
     }
 
-    /// Known without reading the table only for a body that fills the block, as a chunk of a large
-    /// body does.
+    /// Without reading the table, the location is known only for a payload that fills the block, as
+    /// a chunk of a large payload does.
     @Override
     public @Nullable UncheckedRange unchecked(Journal journal, long address, int bytes) {
         int table = HEADER_BYTES + ENTRY_BYTES;
@@ -54,8 +55,8 @@ record PayloadBlock(long start, long end, long recordEnd, int dataBytes, long li
         return first == null || payload == null ? null : new SinglePayload(address, first, payload);
     }
 
-    /// @param storedAddress the first one in the table: a reader with an old view may ask for a body
-    ///     that was released, and must not get another one of the same size
+    /// @param storedAddress the first address in the table. A reader with a stale view may request
+    ///     a released payload, and must not get another one of the same size
     private record SinglePayload(long address, UncheckedRange storedAddress, UncheckedRange payload)
             implements UncheckedRange {
 
@@ -73,7 +74,7 @@ record PayloadBlock(long start, long end, long recordEnd, int dataBytes, long li
         }
     }
 
-    /// @param data a payload
+    /// @param data the content of a block's journal record
     static ByteBuffer slice(ByteBuffer data, long address, int bytes) throws IOException {
         int count = data.getInt(Long.BYTES);
         int low = 0;
@@ -105,7 +106,7 @@ record PayloadBlock(long start, long end, long recordEnd, int dataBytes, long li
         return data.getInt(HEADER_BYTES + index * ENTRY_BYTES + Long.BYTES);
     }
 
-    /// Gathers the bodies of a block. One thread.
+    /// Collects the payloads of a block. Not thread-safe.
     static final class Builder {
         private final long start;
         private long end;
@@ -135,7 +136,7 @@ record PayloadBlock(long start, long end, long recordEnd, int dataBytes, long li
             length += bytes;
         }
 
-        /// Everything below `address` that is needed was added.
+        /// Extends the block's range: all live payloads below `address` were added.
         void extendTo(long address) {
             end = address;
         }

@@ -2,21 +2,20 @@ package io.mainstay.kernel.group;
 
 import java.util.ArrayDeque;
 
-/// Keeps the batches that were applied last in memory, for all groups of a node: what is consumed soon is never read from the disk.
-/// First in, first out; apply thread only.
+/// Caches the most recently applied batches of all raft groups of a node, so that messages that are
+/// consumed promptly are never read from disk. FIFO eviction. Confined to the apply thread.
 final class PayloadCache {
 
-    /// Bytes of the heap.
+    /// Default heap budget.
     static final long DEFAULT_MAX_BYTES = 64L << 20;
 
-    /// What a batch takes of the heap beside its bytes, with its places in the maps of
-    /// [JournalPayloadStore].
+    /// Heap overhead of a cached batch, including its entries in the maps of [JournalPayloadStore].
     private static final int OVERHEAD_BYTES = 256;
 
-    /// Batches that share one place in the maps when their bytes are no longer here.
+    /// Default number of evicted batches that share one map entry.
     static final int DEFAULT_EXTENTS_PER_RUN = 256;
 
-    /// So many that were let go are worth a look at all.
+    /// Min number of evicted extents that justifies a scan of the whole queue.
     private static final int PURGE_THRESHOLD = 256;
 
     private final long maxBytes;
@@ -24,7 +23,7 @@ final class PayloadCache {
     private final ArrayDeque<PayloadExtent> extents = new ArrayDeque<>();
     private long bytes;
 
-    /// Those among the kept that were let go: they stand behind others that are still wanted.
+    /// Number of evicted extents that are still queued behind cached ones.
     private int evicted;
 
     PayloadCache(long maxBytes, int extentsPerRun) {
@@ -53,7 +52,8 @@ final class PayloadCache {
         }
     }
 
-    /// Nobody will ask for the batch any more: the collector has it while it is young, and need not carry it along until others push it out.
+    /// Evicts a batch that will not be read again, so that it is collected in the young generation
+    /// instead of being copied until newer batches push it out.
     void evict(PayloadExtent extent) {
         if (!extent.isEvicted()) {
             bytes -= extent.dataBytes();

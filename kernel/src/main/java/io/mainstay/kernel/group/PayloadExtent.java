@@ -13,10 +13,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// The entries of one batch in the sequence of all entries.
+/// The address range that the entries of one log batch cover, and the batch's location in the
+/// journal.
 final class PayloadExtent implements PayloadRecord {
 
-    /// What the engine writes around an entry: length, attributes, time, offset, no key, length again, and behind it that there are no headers.
+    /// Min framing that the engine adds to an entry: length, attributes, timestamp, offset, null
+    /// key and value length before it, and the header count after it.
     private static final int MIN_ENTRY_OVERHEAD_BYTES = 7;
 
     private static final int ENTRY_TRAILER_BYTES = 1;
@@ -28,8 +30,8 @@ final class PayloadExtent implements PayloadRecord {
     private final long lastOffset;
     private volatile @Nullable IndexedBatch batch;
 
-    /// @param lastOffset of the batch
-    /// @param batch what stays in memory until [#evict]
+    /// @param lastOffset the last offset of the batch
+    /// @param batch the bytes, which stay in memory until [#evict]
     PayloadExtent(
             long start,
             long end,
@@ -45,7 +47,7 @@ final class PayloadExtent implements PayloadRecord {
         this.batch = batch;
     }
 
-    /// A batch that stays in memory for now.
+    /// Creates an extent whose batch is cached.
     ///
     /// @param start address of the first entry
     static PayloadExtent of(long start, BatchRef ref, MemoryRecords records) {
@@ -59,7 +61,7 @@ final class PayloadExtent implements PayloadRecord {
                 batch);
     }
 
-    /// Bytes of all entries of a batch.
+    /// Returns the total bytes of the entries of a batch.
     static int length(MemoryRecords records) {
         int length = 0;
         for (RecordBatch one : records.batches()) {
@@ -116,8 +118,8 @@ final class PayloadExtent implements PayloadRecord {
                 : inMemory;
     }
 
-    /// See [PayloadStore#unchecked]. Where entries lie in a batch of several is known only to who
-    /// reads all of it.
+    /// See [PayloadStore#unchecked]. Supported only for a batch with one entry: locating entries
+    /// among several requires reading the whole batch.
     @Override
     public @Nullable UncheckedRange unchecked(Journal journal, long address, int bytes) {
         int overhead = batchBytes - (int) (end - start);
@@ -128,11 +130,12 @@ final class PayloadExtent implements PayloadRecord {
         return journal.payloadRange(recordEnd, batchBytes, from, bytes);
     }
 
-    /// The bytes of a batch, and where its entries are.
+    /// The bytes of a batch and an index of its entries.
     ///
     /// @param start address of the first entry
-    /// @param length bytes of all entries
-    /// @param entries two numbers for each entry: its first byte, counted from `start`, and its place in the batch
+    /// @param length total bytes of the entries
+    /// @param entries two ints per entry: its address relative to `start`, and its position in the
+    ///     batch
     record IndexedBatch(long start, int length, ByteBuffer bytes, int[] entries) implements Content {
 
         static IndexedBatch of(long start, MemoryRecords records) {

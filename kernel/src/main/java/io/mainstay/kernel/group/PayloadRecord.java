@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// One record of the journal with bodies of a range of addresses: a batch of the log, or what was moved out of older records. Any thread.
+/// A journal record that holds the payloads of an address range: a log batch, or a block of
+/// relocated payloads. Thread-safe.
 sealed interface PayloadRecord extends PayloadSpan permits PayloadExtent, PayloadBlock {
 
-    /// Where the record ends in the journal.
+    /// The journal position at which the record ends.
     long recordEnd();
 
     int dataBytes();
@@ -26,10 +27,10 @@ sealed interface PayloadRecord extends PayloadSpan permits PayloadExtent, Payloa
         return recordEnd() - dataBytes() - JournalRaftLog.RECORD_OVERHEAD_BYTES;
     }
 
-    /// The bytes if they are in memory.
+    /// Returns the bytes if they are in memory, else `null`.
     @Nullable ByteBuffer cached(long address, int bytes);
 
-    /// The record's payload, from memory or from the journal, which checks it.
+    /// Loads the record's content from memory or from the journal, which verifies its checksum.
     Content load(Journal journal) throws IOException;
 
     /// See [PayloadStore#unchecked].
@@ -41,9 +42,9 @@ sealed interface PayloadRecord extends PayloadSpan permits PayloadExtent, Payloa
         return data.flip();
     }
 
-    /// Bodies in memory.
+    /// The content of a record, loaded into memory.
     interface Content {
-        /// @throws IOException if it does not hold them
+        /// @throws IOException if the record does not contain these bytes
         ByteBuffer slice(long address, int bytes) throws IOException;
     }
 }

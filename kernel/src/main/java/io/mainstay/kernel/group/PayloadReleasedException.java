@@ -2,7 +2,7 @@ package io.mainstay.kernel.group;
 
 import java.io.IOException;
 
-/// A body is not kept any more: when it was let go, some state that was applied did not need it.
+/// Thrown when reading a payload that was released, because an applied state no longer needed it.
 final class PayloadReleasedException extends IOException {
 
     private static final long serialVersionUID = 1;

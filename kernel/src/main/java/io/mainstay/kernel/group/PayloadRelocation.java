@@ -7,12 +7,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One move of bodies from the front of the journal to its end: the oldest records of a group, what
-/// is needed of them, and the blocks that take their place. Each block stands for itself: it is
-/// right whether the others became durable or not. One thread at a time, see [PayloadRelocator].
+/// One relocation of payloads from the start of the journal to its end: a group's oldest records,
+/// their live payloads, and the blocks that replace them. Each block is valid by itself, whether or
+/// not the others become durable. One thread at a time, see [PayloadRelocator].
 final class PayloadRelocation {
 
-    /// Bodies that are copied in one move.
+    /// Max payload bytes to copy in one relocation.
     private static final long MAX_BYTES = 4 << 20;
 
     final LocalGroup group;
@@ -23,14 +23,13 @@ final class PayloadRelocation {
     private final List<PayloadBlock.Builder> built = new ArrayList<>();
     private final List<PayloadBlock> written = new ArrayList<>();
 
-    /// Bytes of the records that are given up, and of the blocks.
+    /// Bytes of the released records, and of the new blocks.
     private long releasedBytes;
 
     private long copiedBytes;
     private volatile boolean finished;
 
-    /// @param records records in order of address and of position, with no other of the group
-    ///     between them
+    /// @param records in address and journal order, with no other record of the group between them
     PayloadRelocation(
             LocalGroup group,
             JournalPayloadStore payloads,
@@ -44,9 +43,10 @@ final class PayloadRelocation {
         this.livenessOffset = livenessOffset;
     }
 
-    /// Copies what is needed into blocks of about `blockBytes`, never more than that or than one of the records has.
+    /// Copies the live payloads into blocks. A block has at most `blockBytes`, unless a single
+    /// source record has more.
     ///
-    /// @throws IOException if a record cannot be read, or does not have what is needed of it
+    /// @throws IOException if a record is unreadable or lacks a live payload
     void read(int blockBytes) throws IOException {
         PayloadBlock.Builder block = new PayloadBlock.Builder(records.getFirst().start());
         int next = 0;
@@ -85,7 +85,7 @@ final class PayloadRelocation {
         }
     }
 
-    /// Nothing comes of it any more that is not there.
+    /// Marks the relocation as finished: it will write no more blocks.
     void finish() {
         finished = true;
     }
@@ -94,7 +94,8 @@ final class PayloadRelocation {
         return finished;
     }
 
-    /// Records at the end that nothing is needed of are the next move's.
+    /// Drops an empty block: trailing records without live payloads are left to the next
+    /// relocation.
     private void addIfNotEmpty(PayloadBlock.Builder block) {
         if (!block.isEmpty()) {
             built.add(block);
@@ -102,17 +103,18 @@ final class PayloadRelocation {
         }
     }
 
-    /// Whether it frees at least as much as it takes: then it may use the disk's reserve.
+    /// Whether the net gain is at least the bytes written, in which case the relocation may use the
+    /// disk reserve.
     boolean freesSpace() {
         return releasedBytes >= 2 * copiedBytes;
     }
 
-    /// Bytes of the records that are given up.
+    /// Returns the bytes of the released records.
     long releasedBytes() {
         return releasedBytes;
     }
 
-    /// Bytes of the blocks.
+    /// Returns the bytes of the new blocks.
     long copiedBytes() {
         return copiedBytes;
     }

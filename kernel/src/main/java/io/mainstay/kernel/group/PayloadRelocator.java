@@ -14,41 +14,43 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Keeps bodies that are needed long from holding the journal: those in its oldest records are
-/// written again at its end, and the records are given up.
+/// Compacts the journal, so that long-lived payloads do not keep old segments from being deleted.
+/// It rewrites the live payloads of the oldest records at the journal's end, and releases those
+/// records.
 ///
 /// ```
-/// IDLE     apply thread: the journal is longer than it should be; what of the oldest records is needed?
-/// READING  a thread of its own: these bodies are read into blocks
-/// READ     driver: the blocks are appended
-/// WRITTEN  driver: they are synced
-/// MOVING   apply thread: readers find them there; the driver lets the journal go
+/// IDLE       apply thread: if the journal is too long, find the oldest records' live payloads
+/// READING    a separate thread reads these payloads into blocks
+/// READ       driver: append the blocks
+/// WRITTEN    driver: wait for their sync
+/// SWITCHING  apply thread: point readers to the blocks; the driver then releases the old records
 /// ```
-/// With `S` for [RaftGroupsConfig#payloadSpanBytes()] and `L` for the bytes of all bodies that the
-/// node's machines need, the journal is *too long* if it reaches back from its end by more than `S
-/// + 3 L`. A backlog that is consumed in the order in which it came is never copied, as it is
-/// nearly all that the journal holds; and where old bodies are copied again and again because
-/// others pass by, each turn of the journal brings more than `2 L` bytes of others for `L` copied
-/// ones. A body's address stays what it is, so no state changes and no member needs to do what
-/// another does.
+/// Let `S` be [RaftGroupsConfig#payloadSpanBytes()] and `L` the bytes of all live payloads on the
+/// node. The journal is *too long* if it spans more than `S + 3 L`. A backlog that is consumed in
+/// FIFO order is never copied, because it makes up nearly the whole journal. If old payloads are
+/// copied repeatedly because newer traffic passes them, each cycle copies `L` bytes for more than
+/// `2 L` bytes of that traffic. A payload keeps its address, so no replicated state changes and
+/// each replica relocates independently.
 ///
-/// Nothing is given up before what replaces it is durable, and a journal is cut from its end: so
-/// after any crash each body is where it was, or at its new place, or at both. What is needed is
-/// decided behind a durable snapshot only, and a state that is older than the decision asks for
-/// nothing, see [PayloadBlock].
+/// No record is released before its replacement is durable, and a crash loses only a suffix of the
+/// journal. So after any crash each payload is at its old location, its new one, or both. Only
+/// records below a durable snapshot are relocated, and a state older than the liveness decision
+/// reads no payloads, see [PayloadBlock].
 final class PayloadRelocator {
 
     private static final Logger LOG = LoggerFactory.getLogger(PayloadRelocator.class);
 
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /// After a failure nothing is moved for so long.
+    /// Pause after a failed relocation.
     private static final long FAILURE_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /// What is read from the disk at once when one body is asked for, unless a single batch was larger.
+    /// Max block size, which is what reading one payload loads from disk. Exceeded only if a single
+    /// batch was larger.
     private static final int BLOCK_BYTES = 256 << 10;
 
-    /// How much of the journal one move looks at: little where most is needed, much where nearly nothing is.
+    /// Bounds of the journal bytes that one relocation examines: few if most payloads are live,
+    /// many if almost none are.
     private static final long MIN_RUN_BYTES = 4 << 20;
 
     private static final long MAX_RUN_BYTES = 64 << 20;
@@ -67,13 +69,14 @@ final class PayloadRelocator {
     private final Journal journal;
     private final WorkSignal driverSignal;
 
-    /// What is under way; its stage says whose it is. Written before the stage.
+    /// The relocation in progress. The stage determines which thread owns it. Written before
+    /// `stage`.
     private @Nullable PayloadRelocation current;
 
     private long nextCheckAt;
     private long runBytes = MIN_RUN_BYTES;
 
-    /// Why the last move failed, as far as people were told.
+    /// The last failure that was logged, to avoid repeating it.
     private @Nullable String loggedFailure;
 
     private volatile Stage stage = Stage.IDLE;
@@ -84,17 +87,18 @@ final class PayloadRelocator {
         this.platform = platform;
         this.journal = journal;
         this.driverSignal = driverSignal;
-        // Small segments take small records.
+        // Small segments need small records.
         this.blockBytes = Math.min(BLOCK_BYTES, journal.stats().segmentBytes() / 4);
         this.nextCheckAt = platform.clock().nanoTime();
     }
 
-    /// Bytes that were written again since the start. Any thread.
+    /// Returns the bytes relocated since the start. Any thread.
     long relocated() {
         return relocatedBytes;
     }
 
-    /// Apply thread: begins a move if the journal is too long; returns whether there is more to do at once.
+    /// Starts a relocation if the journal is too long; returns whether to call again immediately.
+    /// Apply thread only.
     boolean startIfDue(List<GroupRunner> groups) {
         if (stage != Stage.IDLE || platform.clock().nanoTime() - nextCheckAt < 0) {
             return false;
@@ -149,9 +153,9 @@ final class PayloadRelocator {
         }
     }
 
-    /// Driver thread, before the journal is flushed.
+    /// Advances the relocation. Called on the driver thread, before the journal is flushed.
     void tick() {
-        // The stage first: in those that are the driver's nobody else changes what is under way.
+        // Read the stage first: in the driver's stages no other thread changes `current`.
         Stage now = stage;
         PayloadRelocation relocation = current;
         if (relocation == null) {
@@ -169,7 +173,7 @@ final class PayloadRelocator {
         }
     }
 
-    /// Driver thread: true if a sync of the journal gives it something to do.
+    /// Whether the relocation waits for a sync of the journal. Driver thread only.
     boolean isWaitingForSync() {
         return stage == Stage.WRITTEN;
     }
@@ -198,16 +202,17 @@ final class PayloadRelocator {
                 backOff(relocation, String.valueOf(e.getMessage()));
                 return;
             }
-            // What was written is good; the rest comes with another move, and is refused then.
+            // The written blocks are valid. The rest is left to a later relocation, which will be
+            // rejected.
         } catch (JournalFailedException e) {
-            // The flush that follows tells everybody.
+            // The next flush reports the failure to all groups.
             finish();
             return;
         }
         stage = Stage.WRITTEN;
     }
 
-    /// Apply thread: everything is durable at its new place.
+    /// Switches readers to the new blocks, which are durable. Apply thread only.
     private void relocated(PayloadRelocation relocation) {
         if (relocation.group.payloads == relocation.payloads) {
             relocation.payloads.onRelocated(relocation.written());

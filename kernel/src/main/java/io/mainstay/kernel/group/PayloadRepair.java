@@ -11,19 +11,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// Bodies that the disk of this member gives back damaged, from other members. When their record is moved to the journal's end they are whole here, too.
+/// Fetches payloads that are corrupt on the local disk from other replicas. The local data is
+/// repaired when their record is relocated to the end of the journal.
 ///
-/// Asks and waits: not for the kernel's threads.
+/// Blocks while it waits for responses, so do not use it on a kernel thread.
 final class PayloadRepair {
 
     private static final Logger LOG = LoggerFactory.getLogger(PayloadRepair.class);
 
-    /// Of an answer, unless one body is larger.
+    /// Max bytes of a response, unless a single payload is larger.
     private static final int BLOCK_BYTES = 256 << 10;
 
     private static final long TIMEOUT_SECONDS = 10;
 
-    /// A member that has just applied something says so only when that is synced.
+    /// Requests are retried because a replica rejects them until its applied entries are synced.
     private static final int MAX_ATTEMPTS = 20;
 
     private static final long RETRY_MS = 50;
@@ -33,7 +34,7 @@ final class PayloadRepair {
     private final BulkLink link;
     private final Supplier<List<Integer>> otherVoters;
 
-    /// @param otherVoters nodes with a vote in the group, but for this one
+    /// @param otherVoters the group's voters except this node
     PayloadRepair(int group, PeerLink peers, Supplier<List<Integer>> otherVoters) {
         this.group = group;
         this.peers = peers;
@@ -41,15 +42,15 @@ final class PayloadRepair {
         this.otherVoters = otherVoters;
     }
 
-    /// What others have of a record.
+    /// Returns a record's content, backed by other replicas.
     ///
-    /// @param to where its addresses end
-    /// @param cause it cannot be read here: thrown where nobody has it
+    /// @param to the end of the record's address range
+    /// @param cause the local read failure; rethrown if no replica has the payload
     PayloadRecord.Content remoteContent(long to, IOException cause) {
         return new RemoteContent(to, cause);
     }
 
-    /// One block at a time, as it is asked for. One thread.
+    /// Fetches one block at a time, on demand. Not thread-safe.
     private final class RemoteContent implements PayloadRecord.Content {
         private final long to;
         private final IOException cause;

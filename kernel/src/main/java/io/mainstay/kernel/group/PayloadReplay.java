@@ -7,23 +7,24 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Records with bodies as the journal's replay brings them, until a snapshot says at which address they begin. One thread.
+/// Collects the records with payloads during a journal replay, until a snapshot determines their
+/// addresses. Not thread-safe.
 final class PayloadReplay {
 
-    /// Batches of the log, with addresses that begin anywhere.
+    /// The log's batches, with provisional addresses relative to an arbitrary origin.
     private final ArrayDeque<PackedExtents> runs = new ArrayDeque<>();
 
     private final PackedExtents.Builder builder;
 
-    /// Where the sequence of all entries ends, counted as the addresses are.
+    /// The provisional address after the last entry.
     private long length;
 
-    /// The offset behind the last batch.
+    /// The offset after the last batch.
     private long endOffset;
 
     private final List<PayloadBlock> blocks = new ArrayList<>();
 
-    /// @param run the most batches that are kept as one
+    /// @param run max batches per packed run
     PayloadReplay(int run) {
         builder = new PackedExtents.Builder(run);
     }
@@ -53,13 +54,13 @@ final class PayloadReplay {
         blocks.clear();
     }
 
-    /// The log was cut.
+    /// Handles a truncation of the log.
     void onTruncate(long offset) {
         endOffset = offset;
         discardFrom(offset);
     }
 
-    /// The log was given up, and begins anew there.
+    /// Handles a reset of the log to a snapshot at `offset`.
     void onReset(long offset) {
         endOffset = offset;
         discardFrom(0);
@@ -71,7 +72,7 @@ final class PayloadReplay {
         }
     }
 
-    /// Forgets the batches from `offset` on.
+    /// Discards the batches at and after `offset`.
     void discardFrom(long offset) {
         endRun();
         while (!runs.isEmpty() && runs.getLast().lastOffset() >= offset) {
@@ -84,18 +85,18 @@ final class PayloadReplay {
                             add(extent);
                         }
                     });
-            // Nothing before it can be cut then.
+            // Part of this run remains, so earlier runs are not affected.
             if (!builder.isEmpty()) {
                 endRun();
             }
         }
     }
 
-    /// The batches before `offset`, once, with their addresses. A snapshot that another member sent
-    /// may be durable without the log that ends there: how far what was replayed lies before it is
-    /// not known then, and there are none.
+    /// Removes and returns the batches before `offset`, with their final addresses. A snapshot from
+    /// another replica may be durable although the local log does not reach it. The gap is unknown
+    /// then, so no batches are returned.
     ///
-    /// @param snapshotLength of the sequence of all entries before `offset`
+    /// @param snapshotLength total bytes of all entries before `offset`
     List<PackedExtents> takeBatches(long offset, long snapshotLength) {
         discardFrom(endOffset < offset ? 0 : offset);
         long shift = snapshotLength - length;
@@ -104,7 +105,7 @@ final class PayloadReplay {
         return placed;
     }
 
-    /// The blocks, once.
+    /// Removes and returns the blocks.
     List<PayloadBlock> takeBlocks() {
         List<PayloadBlock> taken = List.copyOf(blocks);
         blocks.clear();

@@ -1,17 +1,17 @@
 package io.mainstay.kernel.group;
 
-/// Records of the journal with bodies of a range of addresses: one, or several that follow each other.
+/// One or more consecutive journal records that hold the payloads of an address range.
 sealed interface PayloadSpan permits PayloadRecord, PackedExtents {
 
     /// The first address of the range.
     long start();
 
-    /// The address behind the range.
+    /// The end of the range, exclusive.
     long end();
 
-    /// Where the first record ends in the journal.
+    /// The journal position at which the first record ends.
     long firstRecordEnd();
 
-    /// The journal needs nothing of it before this position.
+    /// A lower bound of the journal position at which the first record starts.
     long position();
 }

@@ -8,42 +8,47 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// The bytes of commands that a group has applied, by address: payload is written once, into the
-/// journal, and read from there.
+/// Reads the payloads of applied commands by address. A payload is written once, to the journal,
+/// and is read from there.
 ///
-/// An *address* is a byte in the endless sequence of all entries of a group, the same on every
-/// member; a command learns its own when it is decoded, see [StateMachine#decode(int, ByteBuffer,
-/// long)]. What a machine still needs it says by [StateMachine#payloadsNeededFrom()].
+/// An *address* is a byte position in the concatenation of all entries of a raft group, and is the
+/// same on every replica. A command receives its address when it is decoded, see
+/// [StateMachine#decode(int, ByteBuffer, long)]. A state machine reports which payloads it still
+/// needs through [StateMachine#payloadsNeededFrom()].
 public interface PayloadStore {
 
-    /// The bytes if they are in memory, else `null`. They are shared: not to be changed. Any thread.
+    /// Returns the bytes if they are in memory, else `null`. The buffer is shared and must not be
+    /// modified. Any thread.
     @Nullable ByteBuffer cached(long address, int bytes);
 
-    /// The bytes, from memory or disk. Shared: not to be changed. May block: not for the driver, the apply thread or an event loop.
+    /// Reads the bytes from memory or disk. The buffer is shared and must not be modified. May
+    /// block, so do not call it on the driver thread, the apply thread or an event loop.
     ///
-    /// @throws IOException if they cannot be read, or are not what was written; the message says where
+    /// @throws IOException if the bytes are unreadable or corrupt; the message gives the location
     ByteBuffer read(long address, int bytes) throws IOException;
 
-    /// Where the bytes lie on the disk, for those that have a checksum of their own; `null` if that is not known: [#read] has them or says why not. Any thread.
+    /// Returns direct, unverified access to the bytes on disk, for payloads that have their own
+    /// checksum. Returns `null` if their location is unknown; use [#read] then. Any thread.
     default @Nullable UncheckedRange unchecked(long address, int bytes) {
         return null;
     }
 
-    /// The parts of a body in order, each of at most 1 MiB and readable as a body of its own.
+    /// Returns the chunks of a payload in order. Each has at most 1 MiB and can be read like a
+    /// separate payload.
     ///
     /// Only the payload of a [large command][LargeCommands] has more than one. Its chunks are not
-    /// adjacent, so a part of it is found through this list, never by adding to its address.
-    /// [#read] joins them in the heap; [#cached] and [#unchecked] return `null` for the whole.
+    /// adjacent, so find a part of it through this list, never by adding to its address. [#read]
+    /// joins them in the heap; [#cached] and [#unchecked] return `null` for the whole payload.
     default List<Chunk> chunks(long address, int bytes) {
         return List.of(new Chunk(address, bytes));
     }
 
-    /// Whether a body that begins before `address` may have a chunk there or behind.
+    /// Whether a payload that starts before `address` may have a chunk at or after it.
     static boolean mayReach(long payloadAddress, int payloadBytes, long address) {
         // Entry headers between the chunks add far less than a sixteenth.
         return payloadAddress + payloadBytes + payloadBytes / 16 > address;
     }
 
-    /// A part of a body that lies in one entry.
+    /// The part of a payload that is stored in one entry.
     record Chunk(long address, int bytes) {}
 }

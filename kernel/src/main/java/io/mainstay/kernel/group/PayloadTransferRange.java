@@ -3,19 +3,20 @@ package io.mainstay.kernel.group;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// What of a range of bodies another member needs.
+/// The live payloads of an address range that another replica has requested.
 ///
 /// @param to the end of the range
-/// @param livenessOffset the last offset that was applied
-/// @param releaseOffset an offset whose state needs nothing of what was let go, though the state at
-///     `livenessOffset` may; -1 if there is no such difference
+/// @param livenessOffset the last applied offset when the live payloads were determined
+/// @param releaseOffset an offset whose state needs no released payload, although the state at
+///     `livenessOffset` may; -1 if the two do not differ
 record PayloadTransferRange(LivePayloads range, long to, long livenessOffset, long releaseOffset, JournalPayloadStore payloads) {
 
-    /// See [SnapshotServer#PAYLOADS]. Not on the kernel's threads.
+    /// Reads the payloads into a response to [SnapshotServer#PAYLOADS]. Blocks, so do not call it
+    /// on a kernel thread.
     ///
-    /// @param max bytes of the block, unless one body is larger
-    /// @param localOnly only what this disk has: nobody else is asked
-    /// @throws IOException if one of them was let go meanwhile, or cannot be read
+    /// @param max max bytes of the block, unless a single payload is larger
+    /// @param localOnly whether to read only the local disk, without falling back to other replicas
+    /// @throws IOException if a payload was released meanwhile or is unreadable
     ByteBuffer read(int max, boolean localOnly) throws IOException {
         PayloadBlock.Builder block = new PayloadBlock.Builder(range.from());
         long reached = to;

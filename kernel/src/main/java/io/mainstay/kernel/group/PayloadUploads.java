@@ -13,7 +13,7 @@ import java.util.Objects;
 /// the driver thread.
 final class PayloadUploads {
 
-    /// A proposal of one process.
+    /// Identifies a proposal of one sender process.
     record Key(long incarnation, long number) {}
 
     private static final class Upload {
@@ -34,7 +34,7 @@ final class PayloadUploads {
 
     /// Adds a chunk if it is the next one.
     ///
-    /// @return how many bytes of the payload are here; -1 if there is no memory for it
+    /// @return the payload bytes received so far; -1 if there is no memory for the payload
     int add(Key key, RaftFrame.PayloadChunk chunk, long now) {
         Upload upload = open.get(key);
         if (upload == null) {
@@ -57,7 +57,8 @@ final class PayloadUploads {
         return upload.bytes.position();
     }
 
-    /// A fragmented heap must not end the driver thread, which serves all groups.
+    /// Returns `null` if the heap is too fragmented. The error must not kill the driver thread,
+    /// which serves all groups.
     private @Nullable Upload allocate(int length) {
         try {
             return new Upload(length);
@@ -72,7 +73,7 @@ final class PayloadUploads {
         return Objects.requireNonNull(open.remove(key)).bytes.flip();
     }
 
-    /// Drops those whose sender has given up or is down.
+    /// Drops the uploads whose sender has aborted or is down.
     void expire(long now) {
         if (!open.isEmpty()) {
             open.values()

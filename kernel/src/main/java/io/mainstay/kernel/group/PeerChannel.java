@@ -38,14 +38,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/// The network of one group: the engine's requests and answers as frames through the node's
-/// [RaftOutbox]. Driver thread only.
+/// The raft engine's network channel for one group. Sends its requests and responses as frames
+/// through the node's [RaftOutbox]. Confined to the driver thread.
 ///
-/// A request whose node cannot be reached ends with an error body: an exception would cost the
-/// engine its whole request time-out.
+/// A request to an unreachable node completes with an error response. An exception would make the
+/// engine wait for its whole request timeout.
 final class PeerChannel implements NetworkChannel {
 
-    /// How often a leader is asked for nothing of its snapshot.
+    /// Interval of the zero-byte snapshot fetches that act as heartbeats, see [SnapshotFetcher].
     private static final long EMPTY_FETCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     static final ListenerName LISTENER = new ListenerName("PEER");
@@ -57,7 +57,8 @@ final class PeerChannel implements NetworkChannel {
     private final InitialVoters initialVoters;
     private final long incarnation;
 
-    /// The engine has at most one request under way to a node: a newer one means that it gave the older one up.
+    /// The in-flight request by node. The engine has at most one per node, so a newer one means
+    /// that it abandoned the older one.
     private final Map<Integer, InFlightRequest> inFlight = new HashMap<>();
 
     private final Map<Integer, Long> fetchOffsets = new HashMap<>();
@@ -66,13 +67,13 @@ final class PeerChannel implements NetworkChannel {
     private final EngineClock time;
     private final CommitNotifyPolicy notifyPolicy;
 
-    /// Answers that the engine gets later.
+    /// Responses whose delivery to the engine is delayed.
     private final Queue<DelayedResponse> delayedResponses = new ArrayDeque<>();
 
     private @Nullable KafkaRaftClient<ByteBuffer> client;
     private int correlationId;
 
-    /// Who is to lead when this member resigns, or -1.
+    /// The preferred next leader when this replica resigns, or -1.
     private int successor = -1;
 
     PeerChannel(
@@ -99,7 +100,8 @@ final class PeerChannel implements NetworkChannel {
         client = engine;
     }
 
-    /// Behind the last entry that the log of another member has, as its last question said; -1: it asked for none.
+    /// Returns the log end offset of another replica according to its last fetch, or -1 if it has
+    /// not fetched.
     long fetchOffsetOf(int node) {
         return fetchOffsets.getOrDefault(node, -1L);
     }
@@ -108,7 +110,8 @@ final class PeerChannel implements NetworkChannel {
         successor = node;
     }
 
-    /// The engine names those first that have most of the log; whoever is first begins its election at once.
+    /// Moves the successor to the front of the preferred candidates, which the engine orders by log
+    /// length. The first candidate starts its election immediately.
     private void preferSuccessor(EndQuorumEpochRequestData end) {
         for (var topic : end.topics()) {
             for (var partition : topic.partitions()) {
@@ -133,7 +136,7 @@ final class PeerChannel implements NetworkChannel {
             preferSuccessor(end);
         }
         CompletableFuture<RaftResponse.Inbound> future = new CompletableFuture<>();
-        // A node that the engine knows by its address only has a negative id.
+        // A node that the engine knows only by its address has a negative id.
         int id =
                 node.id() >= 0
                         ? node.id()
@@ -151,14 +154,14 @@ final class PeerChannel implements NetworkChannel {
         MessageVersions peerVersions = outbox.versionsOf(id);
         ByteBuffer frame;
         try {
-            // Of a node that is away nothing is known: it will be seen that it is away.
+            // The versions of an unreachable node are unknown. Use ours; the send will fail anyway.
             frame =
                     encode(
                             request,
                             (peerVersions == null ? MessageVersions.SUPPORTED : peerVersions)
                                     .highestCommon(message.apiKey()));
         } catch (UnsupportedVersionException e) {
-            // The engine has another way for some of these, such as a vote without a vote before.
+            // The engine has fallbacks for some of these, such as a vote without a pre-vote.
             future.complete(errorResponse(request, Errors.UNSUPPORTED_VERSION));
             return future;
         }
@@ -179,14 +182,14 @@ final class PeerChannel implements NetworkChannel {
                         && !group.forwarder.hasPending();
         int delayMs = notifyPolicy.maxDelayMs(partition.fetchOffset(), mayDelay, group.clock.nanoTime());
         if (delayMs > 0) {
-            // The engine's word for who is not to be told.
+            // This value makes the leader's engine not respond just to report a new high watermark.
             partition.setHighWatermark(Long.MAX_VALUE);
             fetch.setMaxWaitMs(Math.min(fetch.maxWaitMs(), delayMs));
         }
     }
 
-    /// @param version -1 if there is none that both sides know
-    /// @throws UnsupportedVersionException also if the message says what that version has no words for
+    /// @param version -1 if the nodes have no version in common
+    /// @throws UnsupportedVersionException also if the message uses a field that the version lacks
     private ByteBuffer encode(RaftRequest.Outbound request, short version) {
         if (version < 0) {
             throw new UnsupportedVersionException("no version in common");
@@ -211,7 +214,8 @@ final class PeerChannel implements NetworkChannel {
                 request.destination());
     }
 
-    /// The connection to `node` ended: what was asked on it is not answered any more, and the engine asks somebody else, or again.
+    /// Fails the in-flight request to `node` after a disconnect, so that the engine retries or
+    /// picks another node.
     void onDisconnected(int node) {
         InFlightRequest pending = inFlight.remove(node);
         if (pending != null) {
@@ -219,7 +223,7 @@ final class PeerChannel implements NetworkChannel {
         }
     }
 
-    /// An answer from `node` to what the engine asked; one that nobody waits for is dropped.
+    /// Passes a response from `node` to the engine. Drops it if it matches no in-flight request.
     void onResponse(int node, RaftFrame frame) {
         InFlightRequest pending = inFlight.get(node);
         if (pending == null
@@ -243,7 +247,8 @@ final class PeerChannel implements NetworkChannel {
         }
     }
 
-    /// Whether everything is here that has to be before the snapshot is.
+    /// Whether the snapshot's payloads and files are stored locally, so that the snapshot itself
+    /// may be fetched.
     private boolean isReadyForSnapshot(FetchSnapshotRequestData request, int node) {
         if (group.info.kind() != GroupKind.QUEUES) {
             return true;
@@ -252,7 +257,7 @@ final class PeerChannel implements NetworkChannel {
         return snapshotFetcher.prepare(new OffsetAndEpoch(snapshot.endOffset(), snapshot.epoch()), node);
     }
 
-    /// Before the engine is polled; returns the nanoseconds until there is more.
+    /// Runs before the engine is polled; returns the nanoseconds until the next call is due.
     long tick() {
         long wait = snapshotFetcher.tick();
         long now = group.clock.nanoTime();
@@ -260,7 +265,7 @@ final class PeerChannel implements NetworkChannel {
             DelayedResponse due = delayedResponses.remove();
             if (snapshotFetcher.consumeOutdated()
                     && due.response.data() instanceof FetchSnapshotResponseData snapshotResponse) {
-                // The engine begins anew, with the leader's latest.
+                // This makes the engine start over with the leader's latest snapshot.
                 snapshotResponse.topics()
                         .forEach(
                                 topic ->
@@ -280,7 +285,7 @@ final class PeerChannel implements NetworkChannel {
         return snapshotFetcher.isWaitingForSync();
     }
 
-    /// `node` asks.
+    /// Handles a request from `node`.
     void onRequest(int node, RaftFrame frame) {
         ApiKeys api = ApiKeys.forId(frame.api());
         if (api == ApiKeys.API_VERSIONS) {
@@ -299,7 +304,7 @@ final class PeerChannel implements NetworkChannel {
             }
         }
         if (message instanceof EndQuorumEpochRequestData end && end.leaderEndpoints().isEmpty()) {
-            // A receiver that does not know the leader as a voter yet would not know where it is.
+            // A receiver that does not yet know the leader as a voter would have no address for it.
             InetSocketAddress address = InitialVoters.addressOf(node);
             end.leaderEndpoints()
                     .add(
@@ -344,7 +349,8 @@ final class PeerChannel implements NetworkChannel {
         return rules.responseSyncPosition(ApiKeys.forId(message.apiKey()), outbox.journalEnd());
     }
 
-    /// True for what a leader tells a follower whose log fits: batches, or that there is nothing new.
+    /// Whether the response goes to a follower whose log matches the leader's, and so has batches
+    /// or no new data.
     private static boolean isSuccessfulFetch(FetchResponseData fetched) {
         if (fetched.errorCode() != Errors.NONE.code() || fetched.responses().isEmpty()) {
             return false;
@@ -355,7 +361,8 @@ final class PeerChannel implements NetworkChannel {
                 && partition.snapshotId().epoch() < 0;
     }
 
-    /// The engine does not answer this itself, and refuses a new voter whose answer lacks its protocol range.
+    /// Builds the ApiVersions response. The engine does not handle this request itself, but rejects
+    /// a new voter whose response lacks the KRaft version range.
     private static ApiVersionsResponseData apiVersions() {
         SupportedVersionRange range = EngineAccess.KRAFT_VERSIONS;
         ApiVersionsResponseData response = new ApiVersionsResponseData();

@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Carries frames between the nodes of a cluster: questions, and the answers to them. It may lose,
-/// delay, repeat and reorder them; it never changes one.
+/// Transports raft request and response frames between the nodes of a cluster. It may lose, delay,
+/// duplicate and reorder frames, but never alters one.
 ///
-/// What a frame says is the groups' own ([RaftFrame]); a link adds what it needs around it (length,
-/// encryption, addresses).
+/// Frames are opaque to the link ([RaftFrame] defines them). The link adds length prefixes,
+/// encryption and addressing.
 public interface PeerLink {
 
     /// The link of a node that has no peers.
@@ -32,16 +32,17 @@ public interface PeerLink {
                 public void start(int node, String cluster, Receiver receiver) {}
             };
 
-    /// Hands over a question for `node`; never blocks. Driver thread only. The buffer is the link's from here on.
+    /// Sends a request to `node`; never blocks. The link takes ownership of the buffer. Driver
+    /// thread only.
     ///
-    /// @return false if it is known that the node cannot be reached now: the frame was dropped
+    /// @return false if the node is known to be unreachable and the frame was dropped
     boolean sendRequest(int node, ByteBuffer frame);
 
-    /// Hands over the answer to a question of `node`, as [#sendRequest] does. It is dropped if
-    /// `node` cannot get it any more: `node` knows that by itself.
+    /// Sends the response to a request from `node`, like [#sendRequest]. The frame is dropped if
+    /// the connection is gone, which `node` detects by itself.
     void sendResponse(int node, ByteBuffer frame);
 
-    /// Ids of the nodes that this one may have a link to, in their order. Any thread.
+    /// Returns the ids of the nodes that this one may connect to, in order. Any thread.
     default List<Integer> peers() {
         return List.of();
     }
@@ -51,34 +52,38 @@ public interface PeerLink {
         return "node " + node;
     }
 
-    /// Where the driver is to run; null: on a thread of its own.
+    /// Returns the network thread that should host the driver, or null if the driver needs its own
+    /// thread.
     default @Nullable IoPoller ioPoller() {
         return null;
     }
 
-    /// For what is large.
+    /// Returns the link for bulk transfers.
     default BulkLink bulk() {
         return BulkLink.NONE;
     }
 
-    /// Which versions of messages `node` reads; null while it cannot be reached. Driver thread only.
+    /// Returns the message versions that `node` supports, or null while it is unreachable. Driver
+    /// thread only.
     @Nullable MessageVersions versionsOf(int node);
 
-    /// Says who this node is, and who gets the frames that come in. Called once, before anything is sent.
+    /// Sets this node's identity and the receiver of incoming frames. Called once, before anything
+    /// is sent.
     ///
-    /// @param node its id
-    /// @param cluster the id of its cluster
+    /// @param node this node's raft id
+    /// @param cluster the cluster id
     void start(int node, String cluster, Receiver receiver);
 
-    /// Any thread calls these; they return at once.
+    /// Receives the link's events, on any thread. Its methods must not block.
     interface Receiver {
-        /// A frame came from `node`. The receiver keeps the buffer.
+        /// Called with a frame from `node`. The receiver takes ownership of the buffer.
         void onFrame(int node, ByteBuffer frame);
 
-        /// The connection ended on which `node` was asked: what was asked before is not answered any more.
+        /// Called when the connection for requests to `node` has closed. In-flight requests will
+        /// get no response.
         void onDisconnected(int node);
 
-        /// Nobody listens at `node` any more, as far as can be seen from here.
+        /// Called when a connection to `node` was refused, so that its process appears to be down.
         default void onConnectionRefused(int node) {}
     }
 }

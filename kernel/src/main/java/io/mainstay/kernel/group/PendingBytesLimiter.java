@@ -5,15 +5,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Bytes of commands that wait or are under way, and who waits until they are fewer. Thread-safe.
+/// Limits the bytes of queued and in-flight commands, and notifies waiters when there is capacity
+/// again. Thread-safe.
 ///
-/// From half of the most on there is no room for anybody who asks, until it is a quarter again: so those who waited come before those who did not.
+/// Backpressure has hysteresis: it starts above half of the limit and applies to all callers until
+/// usage falls to a quarter. So waiting callers are served before new ones.
 final class PendingBytesLimiter {
 
     private final long max;
     private final AtomicLong bytes = new AtomicLong();
 
-    /// In the order in which they asked. Guarded by itself.
+    /// Waiters in arrival order. Guarded by itself.
     private final Set<Runnable> waiters = new LinkedHashSet<>();
 
     private volatile boolean throttled;
@@ -26,7 +28,7 @@ final class PendingBytesLimiter {
         return max;
     }
 
-    /// False if that would be more than the most.
+    /// Reserves bytes; returns false if that would exceed the limit.
     boolean tryAcquire(int amount) {
         if (bytes.addAndGet(amount) <= max) {
             return true;
@@ -47,7 +49,8 @@ final class PendingBytesLimiter {
             return true;
         }
         synchronized (waiters) {
-            // Before the look: who gives bytes back after it finds that somebody waits.
+            // Set the flag before the check, so that a concurrent release sees that there is a
+            // waiter.
             throttled = true;
             if (bytes.get() > max / 4) {
                 waiters.add(onCapacity);

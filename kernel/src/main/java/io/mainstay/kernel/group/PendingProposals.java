@@ -5,15 +5,16 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Proposals that this member has appended as the leader and not applied yet, by their offsets. Each is answered once. Thread-safe.
+/// Proposals that this replica has appended as the leader and not yet applied, by offset. Each is
+/// completed exactly once. Thread-safe.
 final class PendingProposals {
 
     private final LocalGroup group;
     private final ConcurrentHashMap<Long, Pending> byOffset = new ConcurrentHashMap<>();
 
-    /// @param term the term in which it was appended: another term's entry at its offset means that
-    ///     it is lost
-    /// @param acknowledged its proposer was told that it is accepted
+    /// @param term the term of the append; an entry of another term at its offset means that the
+    ///     proposal is lost
+    /// @param acknowledged whether the proposer already got an early acknowledgement
     record Pending(Proposal proposal, int term, boolean acknowledged) {}
 
     PendingProposals(LocalGroup group) {
@@ -24,7 +25,7 @@ final class PendingProposals {
         byOffset.put(offset, new Pending(proposal, term, false));
     }
 
-    /// Who takes one has to [end][#complete] it.
+    /// Removes a proposal. The caller must [#complete] it.
     @Nullable Pending remove(long offset) {
         return byOffset.remove(offset);
     }
@@ -34,7 +35,8 @@ final class PendingProposals {
         return waiting != null && waiting.term == term;
     }
 
-    /// Whether all entries of the batch may be applied before they are synced. What an earlier term or an earlier process left may not.
+    /// Whether all entries of the batch may be applied before they are synced. Entries of an
+    /// earlier term or process may not.
     boolean isMemoryOnly(BatchRef batch) {
         if (batch.lastOffset >= group.memoryOnlyEnd) {
             return false;
@@ -50,8 +52,8 @@ final class PendingProposals {
         return true;
     }
 
-    /// Answers what is durable to the level that it asked for. Its bytes count as under way until it is applied: who asks for little is
-    /// slowed down all the same.
+    /// Acknowledges a proposal that has reached its durability level. Its bytes count as pending
+    /// until it is applied, so backpressure also applies to weaker levels.
     void acknowledgeEarly(long offset) {
         Pending waiting = byOffset.get(offset);
         if (waiting != null
@@ -63,7 +65,8 @@ final class PendingProposals {
         }
     }
 
-    /// The last word on one that was taken. Who was answered early hears nothing more; only its bytes are not under way any more.
+    /// Completes a removed proposal. If it was acknowledged early, this only releases its pending
+    /// bytes.
     void complete(Pending pending, ProposalOutcome outcome) {
         if (pending.acknowledged) {
             group.pendingBytes.addAndGet(-pending.proposal.bytes());
@@ -72,7 +75,8 @@ final class PendingProposals {
         }
     }
 
-    /// Whatever was appended may still be committed, by a later leader too: nobody here will know.
+    /// Completes all proposals as unknown: a later leader may still commit them, and this replica
+    /// will not find out.
     void failAll(String reason) {
         for (Long offset : List.copyOf(byOffset.keySet())) {
             Pending lost = remove(offset);

@@ -8,7 +8,7 @@ import org.apache.kafka.raft.LogOffsetMetadata;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads the progress of the other members out of the leader's engine.
+/// Reads the replication progress of the other replicas from the leader's engine.
 ///
 /// Confined to the driver thread.
 final class ProgressSampler {
@@ -16,9 +16,9 @@ final class ProgressSampler {
     private int term = -1;
     private long termStartMs;
 
-    /// Returns the other members; none if this member does not lead.
+    /// Returns the progress of the other replicas; none if this replica is not the leader.
     ///
-    /// @param nowMs of the engine's clock
+    /// @param nowMs the time on the engine's clock
     List<ReplicaProgress> sample(KafkaRaftClient<?> client, int self, long nowMs) {
         LeaderState<?> leader = EngineAccess.quorum(client).maybeLeaderState().orElse(null);
         if (leader == null) {

@@ -6,51 +6,53 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// Commands that enter a group's log together, with one completion for all of them.
+/// A list of commands that is appended to a raft log as one entry, with one completion callback.
 ///
-/// Made by one thread, typically once per event-loop turn and group, then given to [RaftGroup#propose] and not touched
-/// again. At most [#MAX_BYTES] of commands; a larger command is a proposal of its own, see [LargeCommands].
+/// One thread builds it, typically once per event loop iteration and group, then passes it to
+/// [RaftGroup#propose] and does not touch it again. It holds at most [#MAX_BYTES] of commands; a
+/// larger command is a separate proposal, see [LargeCommands].
 public final class Proposal {
 
-    /// Bytes of all commands with their headers: 1 MiB.
+    /// Max bytes of all commands with their headers: 1 MiB.
     public static final int MAX_BYTES = 1 << 20;
 
-    /// Bytes of a buffer that holds any proposal.
+    /// Size of a buffer that can hold any proposal.
     public static final int MAX_BUFFER_BYTES = LogEntryCodec.HEADER_BYTES + MAX_BYTES;
 
-    /// Bytes in front of all commands.
+    /// Size of the entry header that precedes the commands.
     public static final int ENTRY_HEADER_BYTES = LogEntryCodec.HEADER_BYTES;
 
-    /// Bytes in front of each command: length (4), machine (1), version (1).
+    /// Size of the header of each command: length (4), machine (1), version (1).
     public static final int COMMAND_HEADER_BYTES = 6;
 
     private Durability durability;
     private final Completion completion;
 
-    /// Commands behind the room for the entry's header.
+    /// The commands, preceded by space for the entry header.
     private ByteBuffer commands;
 
     private int count;
 
-    /// The highest of its commands.
+    /// The highest format level of the commands.
     private int level;
 
-    /// The raft id of the member at which it was submitted, and the number that it has there; both 0 if it stays where it was made.
+    /// The raft id of the node that forwarded the proposal, and its proposal number there; both 0
+    /// if it was not forwarded.
     private int origin;
 
     private long number;
 
-    /// The only term in which it may be appended, or -1.
+    /// The only term in which the proposal may be appended, or -1.
     private int requiredTerm = -1;
 
-    /// Of a large command, whose head is the only command here.
+    /// The payload of a large command, whose head is then the only command.
     private @Nullable LargePayload payload;
 
     public Proposal(Durability durability, Completion completion) {
         this(durability, completion, 1024);
     }
 
-    /// @param expectedBytes of all commands: what is right spares copies
+    /// @param expectedBytes the expected size of all commands; a good estimate avoids copies
     public Proposal(Durability durability, Completion completion, int expectedBytes) {
         this.durability = durability;
         this.completion = completion;
@@ -61,10 +63,10 @@ public final class Proposal {
                         .position(LogEntryCodec.HEADER_BYTES);
     }
 
-    /// A proposal that is written into a buffer which belongs to the caller again when the proposal
-    /// is applied, or with [#moveTo].
+    /// Creates a proposal in the caller's buffer. The caller may reuse the buffer once the proposal
+    /// is applied, or after [#moveTo].
     ///
-    /// @param buffer of [#MAX_BUFFER_BYTES] at most; whatever is in it is overwritten
+    /// @param buffer at most [#MAX_BUFFER_BYTES]; its content is overwritten
     public Proposal(Durability durability, Completion completion, ByteBuffer buffer) {
         Check.that(buffer.capacity() <= MAX_BUFFER_BYTES, "a proposal buffer of %d bytes exceeds the limit", buffer.capacity());
         this.durability = durability;
@@ -72,7 +74,7 @@ public final class Proposal {
         this.commands = buffer.clear().position(LogEntryCodec.HEADER_BYTES);
     }
 
-    /// One large command, which is applied as a whole or not at all.
+    /// Creates a proposal for one large command, which is applied atomically.
     static Proposal large(
             Completion completion,
             MachineId machine,
@@ -97,29 +99,29 @@ public final class Proposal {
         return payload;
     }
 
-    /// True if a command of `bytes` goes into the present buffer.
+    /// Whether a command of `bytes` fits the current buffer.
     public boolean hasCapacity(int bytes) {
         return commands.remaining() >= COMMAND_HEADER_BYTES + bytes;
     }
 
-    /// Goes on in a larger buffer; the one before belongs to the caller again.
+    /// Moves the commands to a larger buffer. The caller may reuse the previous one.
     public void moveTo(ByteBuffer buffer) {
         commands = buffer.clear().put(commands.flip());
     }
 
-    /// Its memory, for another proposal once this one is applied.
+    /// Returns the buffer, for reuse once this proposal is applied.
     ByteBuffer buffer() {
         return commands.duplicate();
     }
 
-    /// True if a command of `bytes` still fits.
+    /// Whether a command of `bytes` still fits within [#MAX_BYTES].
     public boolean fits(int bytes) {
         return payload == null && bytes() + COMMAND_HEADER_BYTES + bytes <= MAX_BYTES;
     }
 
-    /// Adds a command and returns its index among the outcomes. The bytes are copied.
+    /// Adds a command and returns its index among the replies. The bytes are copied.
     ///
-    /// @param version the [FormatLevel] at which the command's form appeared
+    /// @param version the [FormatLevel] that introduced the command's encoding
     public int add(MachineId machine, int version, ByteBuffer command) {
         int bytes = command.remaining();
         Check.that(fits(bytes), "a proposal of %d bytes has no room for %d more", bytes(), bytes);
@@ -133,7 +135,8 @@ public final class Proposal {
         return count++;
     }
 
-    /// Adds a command of `bytes` and returns where its owner has to write it before anything else is called here: spares a copy.
+    /// Adds a command of `bytes` without a copy. The caller must encode it into the returned buffer
+    /// before calling any other method.
     public ByteBuffer addInPlace(MachineId machine, int version, int bytes) {
         Check.that(fits(bytes), "a proposal of %d bytes has no room for %d more", bytes(), bytes);
         Check.that(version >= 0 && version <= 255, "command version %d is not between 0 and 255", version);
@@ -164,7 +167,7 @@ public final class Proposal {
         return count;
     }
 
-    /// The [FormatLevel] that a member needs to read all commands.
+    /// Returns the [FormatLevel] that a replica needs to read all commands.
     int level() {
         return level;
     }
@@ -173,7 +176,7 @@ public final class Proposal {
         return durability;
     }
 
-    /// Asks for another level than at first.
+    /// Changes the durability level.
     public void durability(Durability newDurability) {
         durability = newDurability;
     }
@@ -182,7 +185,8 @@ public final class Proposal {
         return completion;
     }
 
-    /// The same commands, to be appended in one term only and found again in the log by whoever submitted them.
+    /// Returns a copy that may be appended only in `term`, tagged so that the submitting node
+    /// recognizes it in the log.
     Proposal forwarded(int from, long proposalNumber, int term, Completion callback) {
         Proposal copy = new Proposal(durability, callback, 0);
         copy.commands = commands;
@@ -195,7 +199,7 @@ public final class Proposal {
         return copy;
     }
 
-    /// What another member submitted.
+    /// Creates a proposal from one that another node forwarded.
     static Proposal forwarded(
             int from,
             RaftFrame.ForwardedProposal sent,
@@ -217,13 +221,13 @@ public final class Proposal {
         return proposal;
     }
 
-    /// The commands as they stand in an entry behind its header.
+    /// Returns the commands, encoded as in a log entry after its header.
     public ByteBuffer commands() {
         return commands.slice(LogEntryCodec.HEADER_BYTES, bytes());
     }
 
-    /// Binds a [proposed][RaftGroup#propose] entry to one term: it is rejected in any other. For
-    /// commands that a leader derives from its memory, which a later term makes stale.
+    /// Binds a [proposed][RaftGroup#propose] entry to one term: it is rejected in any other. Use it
+    /// for commands that a leader derives from its memory, which a later term makes stale.
     public void onlyInTerm(int term) {
         requiredTerm = term;
     }
@@ -233,7 +237,8 @@ public final class Proposal {
         return requiredTerm < 0 || requiredTerm == term;
     }
 
-    /// The entry, whose header is written into the room in front of the commands: they are not copied.
+    /// Returns the log entry. The header is written into the space before the commands, so they are
+    /// not copied.
     ByteBuffer toEntry(long timeMs) {
         if (payload == null) {
             LogEntryCodec.writeHeader(commands, timeMs, count, origin, number);
@@ -243,11 +248,11 @@ public final class Proposal {
         return commands.duplicate().flip();
     }
 
-    /// Told once what became of a proposal.
+    /// Receives the outcome of a proposal, exactly once.
     @FunctionalInterface
     public interface Completion {
-        /// Called on the group's apply or driver thread: hand over to your own thread, do not work here. With `APPLIED` the views
-        /// already show the commands.
+        /// Called on the group's apply or driver thread, so hand any real work to your own thread.
+        /// If the outcome is `Applied`, the views already include the commands.
         void onComplete(ProposalOutcome outcome);
     }
 }

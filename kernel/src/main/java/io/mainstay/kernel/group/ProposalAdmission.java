@@ -4,12 +4,13 @@ import io.mainstay.kernel.group.ProposalOutcome.Reason;
 
 import org.jspecify.annotations.Nullable;
 
-/// Why a member takes no proposal, in words for its client. Any thread.
+/// Decides whether a replica accepts a proposal, and words the rejection for the client. Any
+/// thread.
 ///
-/// @param maxPendingBytes of proposals that are not answered
+/// @param maxPendingBytes max bytes of uncompleted proposals
 record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
 
-    /// Why this member has nothing to do with a proposal, whoever leads; null if it has.
+    /// Returns a rejection if this replica can neither append nor forward the proposal, else null.
     ProposalOutcome.@Nullable Rejected checkAvailable(Proposal proposal) {
         if (group.journal.hasFailed()) {
             return new ProposalOutcome.Rejected(
@@ -38,7 +39,7 @@ record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
         return null;
     }
 
-    /// Why this member does not append a proposal; null if it does.
+    /// Returns a rejection if this replica cannot append the proposal, else null.
     ProposalOutcome.@Nullable Rejected checkAppend(Proposal proposal, boolean freeing) {
         ProposalOutcome.Rejected rejection = checkAvailable(proposal);
         if (rejection != null) {
@@ -46,7 +47,7 @@ record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
         }
         DiskQuorum disks = group.diskQuorum;
         if (!freeing && group.journal.isFull() && disks == DiskQuorum.OTHERS_HAVE_SPACE) {
-            // Another replica leads in a moment, and the proposer retries there.
+            // Another replica is about to become the leader, and the proposer retries there.
             return new ProposalOutcome.Rejected(
                     Reason.NOT_LEADER,
                     "this node's free disk space is below disk.watermark-bytes: another node leads raft group "

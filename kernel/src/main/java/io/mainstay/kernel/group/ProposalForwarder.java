@@ -11,26 +11,28 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Proposals that were [submitted][RaftGroup#submit] at this member, until it has applied them itself.
+/// Forwards the proposals that are [submitted][RaftGroup#submit] on this replica to the leader, and
+/// tracks them until they are applied locally.
 ///
 /// ```
-/// submit → (no leader: waits) → sent to the leader of a term → its entry is applied here: answered
-///                                  ↑                          → an entry of a later term is applied here first: it did not happen
-///                                  └──────────────────────────────┘
+/// submit → (no leader: wait) → sent to the leader of a term → its entry is applied here: completed
+///                                  ↑                        → a later term is applied first: resend
+///                                  └────────────────────────────┘
 /// ```
-/// A leader takes each only in the term that it was sent for, and once, so sending it again harms nobody. What became of one stays unknown only if this member
-/// took over a snapshot meanwhile, which has no entries, or if it took too long.
+/// The leader accepts a proposal once, and only in the term it was sent for, so a retry is safe.
+/// The outcome is unknown only after a timeout, or if this replica installed a snapshot meanwhile,
+/// which contains no entries.
 ///
-/// Driver thread, but for what says otherwise.
+/// Confined to the driver thread unless noted.
 final class ProposalForwarder {
 
-    /// After which a client hears something, whatever it is.
+    /// Max time until the caller gets an outcome.
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /// A frame may be lost with its connection.
+    /// Resend interval, since a frame may be lost with its connection.
     private static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /// A leader that applies the entries of earlier terms takes nothing yet.
+    /// Retry interval while there is no leader, or the new leader is still applying earlier terms.
     private static final long SHORT_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final LocalGroup group;
@@ -38,16 +40,17 @@ final class ProposalForwarder {
     private final long maxBytes;
     private final long incarnation;
 
-    /// Drawn at the start, so that an entry of an earlier life of this node is not taken for one of this life.
+    /// The last proposal number. It starts at a random value, so that entries from an earlier
+    /// incarnation of this node do not match.
     private final AtomicLong numbers;
 
     private final ConcurrentSkipListMap<Long, Submission> pending = new ConcurrentSkipListMap<>();
     private final AtomicLong bytes = new AtomicLong();
 
-    /// The highest term of which something is applied and shown here. Written by the apply thread.
+    /// The highest term with a locally applied and published entry. Written by the apply thread.
     private volatile int publishedTerm;
 
-    /// @param seed any number
+    /// @param seed a random number, used as the incarnation and as the base of proposal numbers
     ProposalForwarder(LocalGroup group, RaftOutbox outbox, long maxBytes, long seed) {
         this.group = group;
         this.outbox = outbox;
@@ -56,7 +59,7 @@ final class ProposalForwarder {
         this.numbers = new AtomicLong(seed >>> 2);
     }
 
-    /// Takes a proposal. Any thread.
+    /// Adds a proposal. Any thread.
     void add(Proposal proposal, boolean freeing) {
         if (!freeing && bytes.get() + proposal.bytes() > maxBytes) {
             reject(
@@ -77,12 +80,12 @@ final class ProposalForwarder {
                 () -> proposal.completion().onComplete(new ProposalOutcome.Rejected(reason, message)));
     }
 
-    /// Whether somebody waits until a command is applied here. Any thread.
+    /// Whether a submitted proposal waits to be applied locally. Any thread.
     boolean hasPending() {
         return !pending.isEmpty();
     }
 
-    /// Does what is due; returns the nanoseconds until there is more.
+    /// Sends, resends and expires proposals; returns the nanoseconds until the next call is due.
     long tick() {
         if (pending.isEmpty()) {
             return Long.MAX_VALUE;
@@ -92,7 +95,7 @@ final class ProposalForwarder {
         int published = publishedTerm;
         for (Submission submission : pending.values()) {
             if (submission.sentTerm >= 0 && group.rules.isTermOver(submission.sentTerm, published)) {
-                // Whatever that term had is applied here, and this was not among it.
+                // The whole term is applied locally and did not contain this proposal.
                 submission.sentTerm = -1;
                 submission.nextAt = now;
             }
@@ -130,7 +133,7 @@ final class ProposalForwarder {
         submission.nextAt = now + SHORT_RETRY_NANOS;
         int leader = group.leader;
         if (leader < 0 || submission.sentTerm >= 0 && submission.sentTerm != group.term) {
-            // Nobody leads, or what was sent to an earlier leader may still come.
+            // There is no leader, or the proposal sent to an earlier leader may still be committed.
             return;
         }
         if (leader == group.nodeId) {
@@ -165,7 +168,7 @@ final class ProposalForwarder {
                 payload.slice(position, group.largeCommands().chunkBytes()));
     }
 
-    /// The leader of that term has so many bytes of a large proposal's payload. One chunk is in
+    /// Handles the leader's report of how many bytes of a large payload it has. One chunk is in
     /// flight at a time, so that heartbeats on the same connection are not delayed. A new leader
     /// reports 0, and the payload starts over.
     void onPayloadReceived(long number, int term, int received) {
@@ -189,8 +192,9 @@ final class ProposalForwarder {
         }
     }
 
-    /// This member leads and has appended a chunk of a large command. On a slow disk or link the
-    /// timeout of that command, and of those behind it, counts from the last progress.
+    /// Called when this replica, as the leader, has appended a chunk of a large command. On a slow
+    /// disk or link the timeout of that command, and of those queued behind it, counts from the
+    /// last progress.
     void onChunkAppended(int term) {
         long now = group.clock.nanoTime();
         for (Submission submission : pending.values()) {
@@ -200,7 +204,7 @@ final class ProposalForwarder {
         }
     }
 
-    /// This member leads.
+    /// Appends the proposal directly, because this replica is the leader.
     private void appendLocally(Submission submission, long now) {
         int term = group.activeLeaderTerm();
         if (term < 0 || submission.sentTerm == term) {
@@ -227,13 +231,13 @@ final class ProposalForwarder {
         }
     }
 
-    /// This member led, and did not append it.
+    /// Called when this replica, as the leader, rejected the proposal.
     private void onLocalRejection(Submission submission, ProposalOutcome.Rejected rejection) {
         submission.sentTerm = -1;
         onRejected(submission, rejection);
     }
 
-    /// The connection to `node` ended: what it was sent may be lost.
+    /// Resends all proposals if the connection to the leader has closed, since frames may be lost.
     void onDisconnected(int node) {
         if (node == group.leader) {
             long now = group.clock.nanoTime();
@@ -241,8 +245,9 @@ final class ProposalForwarder {
         }
     }
 
-    /// The leader of that term does not take it. That is no proof that an earlier frame of the same proposal was not taken: it is sent again in the same term, or
-    /// when that one is over.
+    /// Handles a rejection by the leader of that term. It does not prove that an earlier frame of
+    /// the same proposal was rejected too. So the proposal is resent only in the same term, or
+    /// after that term is over.
     void onRejected(long number, int term, ProposalOutcome.Rejected rejection) {
         Submission submission = pending.get(number);
         if (submission != null && submission.sentTerm == term) {
@@ -254,7 +259,7 @@ final class ProposalForwarder {
         switch (rejection.reason()) {
             case OVERLOADED, DISK_FULL -> complete(submission, rejection);
             case NOT_LEADER, JOURNAL_FAILED, UNAVAILABLE -> {
-                // Somebody else will lead.
+                // Retry: another replica will become the leader.
                 submission.rejection = rejection;
                 submission.nextAt = group.clock.nanoTime() + SHORT_RETRY_NANOS;
             }
@@ -267,12 +272,13 @@ final class ProposalForwarder {
         }
     }
 
-    /// An entry with that number of this node was applied: who waits for it, or null. Apply thread.
+    /// Removes and returns the listener for an applied entry with this node's proposal number, or
+    /// null. Apply thread only.
     LocalGroup.@Nullable OutcomeListener onApplied(long number) {
         return pending.remove(number);
     }
 
-    /// Everything of terms before this one is applied and shown. Apply thread.
+    /// Called when all terms before this one are applied and published. Apply thread only.
     void onPublished(int term) {
         if (term > publishedTerm) {
             publishedTerm = term;
@@ -282,14 +288,15 @@ final class ProposalForwarder {
         }
     }
 
-    /// This member took over a snapshot: what was sent before may be in it, what is sent from now on is not.
+    /// Completes the sent proposals as unknown, because the installed snapshot may contain them. It
+    /// cannot contain proposals sent later.
     void onSnapshotInstalled() {
         failAll(
                 "raft group " + group.name + " installed a snapshot on this node, so the outcome of the write is unknown",
                 false);
     }
 
-    /// The group is out of service here. Any thread.
+    /// Fails the pending proposals: sent ones as unknown, unsent ones as rejected. Any thread.
     void failAll(String reason, boolean includeUnsent) {
         List<Submission> failed = new ArrayList<>();
         for (Submission submission : pending.values()) {
@@ -305,27 +312,28 @@ final class ProposalForwarder {
         }
     }
 
-    /// One that was not answered yet.
+    /// A submitted proposal without an outcome yet.
     private final class Submission implements LocalGroup.OutcomeListener {
         final Proposal proposal;
         final long number;
         final boolean freeing;
         long startedAt;
 
-        /// Bytes of a large payload that the leader reported last, and at most. Driver thread.
+        /// The last and the highest number of payload bytes that the leader reported. Driver thread
+        /// only.
         int payloadReceived;
 
         int maxPayloadReceived;
 
-        /// The term whose leader has it, -1 if none.
+        /// The term for which the proposal is currently in flight, or -1.
         volatile int sentTerm = -1;
 
-        /// The last term whose leader may have it.
+        /// The last term whose leader may have appended it.
         volatile int lastTerm = -1;
 
         volatile long nextAt;
 
-        /// What the last leader said that did not take it. Driver thread.
+        /// The last rejection by a leader. Driver thread only.
         ProposalOutcome.@Nullable Rejected rejection;
 
         Submission(Proposal proposal, long number, boolean freeing, long now) {

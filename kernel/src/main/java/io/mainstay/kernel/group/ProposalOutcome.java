@@ -4,7 +4,7 @@ import io.mainstay.common.NumberedEnum;
 
 import java.util.List;
 
-/// What became of a proposal.
+/// The result of a proposal.
 public sealed interface ProposalOutcome {
 
     /// Committed and applied; one reply for each command in the order of [Proposal#add].
@@ -12,22 +12,23 @@ public sealed interface ProposalOutcome {
     /// @param offset the raft offset of the entry
     record Applied(long offset, List<Object> replies) implements ProposalOutcome {}
 
-    /// Durable to the level that was asked for, which is below [Durability#QUORUM_FSYNC]; perhaps not yet applied.
+    /// Durable at the requested level, which is below [Durability#QUORUM_FSYNC]; possibly not
+    /// applied yet.
     record Accepted(long offset) implements ProposalOutcome {}
 
-    /// Certainly not in the log, and never will be; trying again is safe.
+    /// Definitely not in the log, and never will be; a retry is safe.
     record Rejected(Reason reason, String message) implements ProposalOutcome {}
 
-    /// May or may not have happened: leadership was lost, or the group was fenced, after it was appended. A retry may apply it
-    /// twice, so only an idempotent command is tried again.
+    /// May or may not be applied: leadership was lost, or the group was fenced, after the append. A
+    /// retry may apply it twice, so retry only idempotent commands.
     record Unknown(String message) implements ProposalOutcome {}
 
     enum Reason implements NumberedEnum {
-        /// Another member leads; its id is in the message if known.
+        /// Another replica is the leader; the message names it if it is known.
         NOT_LEADER(0),
-        /// Too many bytes are under way; try again later.
+        /// Too many bytes are pending; retry later.
         OVERLOADED(1),
-        /// The disk watermark is reached: only what frees space is taken.
+        /// The disk watermark is reached: only commands that free space are accepted.
         DISK_FULL(2),
         /// The journal of this process is closed after a failed sync; the node must be restarted.
         JOURNAL_FAILED(3),

@@ -15,12 +15,13 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Who votes in one group, and who leads it: changed at the leader, one voter at a time. Driver thread only.
+/// Adds and removes the voters of one raft group, one at a time, and transfers its leadership. Runs
+/// on the leader. Confined to the driver thread.
 final class QuorumMembership {
 
     private static final int TIMEOUT_MS = (int) TimeUnit.SECONDS.toMillis(10);
 
-    /// As long commands wait for a successor that lacks some entries.
+    /// Max time that appends are paused while a successor catches up.
     private static final long CATCH_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final LocalGroup group;
@@ -43,10 +44,11 @@ final class QuorumMembership {
         this.time = time;
     }
 
-    /// Makes an observer a voter, once it has caught up.
+    /// Promotes an observer to a voter, once it has caught up.
     ///
-    /// @param directory of the node's data directory: an emptied one is somebody else
-    /// @return why not, in the engine's word, or an empty text
+    /// @param directory the id of the node's data directory; a wiped directory is a different
+    ///     replica
+    /// @return the name of the engine's error, or an empty string on success
     CompletableFuture<String> addVoter(int node, Uuid directory) {
         return submit(
                 new AddRaftVoterRequestData()
@@ -58,7 +60,7 @@ final class QuorumMembership {
                         .setAckWhenCommitted(true));
     }
 
-    /// Lets a voter go on as an observer.
+    /// Demotes a voter to an observer.
     CompletableFuture<String> removeVoter(int node, Uuid directory) {
         return submit(
                 new RemoveRaftVoterRequestData()
@@ -89,11 +91,12 @@ final class QuorumMembership {
         return code == Errors.NONE.code() ? "" : Errors.forCode(code).name();
     }
 
-    /// Leads no more, and says so: the others elect at once.
+    /// Resigns the leadership and notifies the voters, which start an election immediately.
     ///
-    /// @param successor who is to lead, or -1. Whoever has not all entries is not elected: nothing is appended until it has them, and if that takes too long this member
-    ///     goes on
-    /// @return false if this member does not lead
+    /// @param successor the preferred next leader, or -1. A voter needs all entries to be elected,
+    ///     so appends are paused until the successor has them. If that times out, this replica
+    ///     remains the leader
+    /// @return false if this replica is not the leader
     boolean resign(int successor) {
         int term = group.leaderTerm;
         if (term < 0 || group.soleVoter) {
@@ -108,7 +111,8 @@ final class QuorumMembership {
         return true;
     }
 
-    /// With each turn, before entries are appended; true if none may be now.
+    /// Advances a leadership transfer, and returns whether appends must pause. Called in each
+    /// iteration before appending.
     boolean pausesAppends() {
         LeadershipTransfer current = transfer;
         if (current == null) {
@@ -126,7 +130,7 @@ final class QuorumMembership {
         return true;
     }
 
-    /// @param resigned the engine knows it, and the successor has everything
+    /// @param resigned whether the successor has caught up and the engine has resigned
     private record LeadershipTransfer(int successor, int term, long deadline, boolean resigned) {
         LeadershipTransfer(int successor, int term, long until) {
             this(successor, term, until, false);

@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// One message between two nodes' members of a group.
+/// A message between two replicas of a raft group, and its wire format.
 ///
 /// ```
 ///  0       4      5     7         9               13            21
@@ -17,11 +17,13 @@ import java.nio.charset.StandardCharsets;
 ///  | group | kind | api | version | correlation id| incarnation | body |
 ///  +-------+------+-----+---------+---------------+-------------+------+
 /// ```
-/// `incarnation` is the asker's, drawn at its start and sent back in the answer: an answer to an
-/// earlier life is not taken for one to this life, whose correlation ids begin again.
+/// `incarnation` is a random number that the requester picks at startup and the response echoes.
+/// Correlation ids restart with each incarnation, so this keeps a response to an earlier one from
+/// matching a current request.
 ///
 /// @param kind one of the constants below
-/// @param api what the engine asks or answers; 0 or 1 (no, yes) in a [#LEADER_CHECK_RESPONSE]
+/// @param api the Kafka API key of the engine's message; 0 (no) or 1 (yes) in a
+///     [#LEADER_CHECK_RESPONSE]
 record RaftFrame(
         int group,
         byte kind,
@@ -31,33 +33,32 @@ record RaftFrame(
         long incarnation,
         ByteBuffer body) {
 
-    /// The engine asks.
+    /// A request of the raft engine.
     static final byte REQUEST = 1;
 
-    /// The engine answers.
+    /// A response of the raft engine.
     static final byte RESPONSE = 2;
 
-    /// A leader asks a voter whether it still leads; the body is its term.
+    /// A leader asks a voter to confirm its leadership; the body is its term.
     static final byte LEADER_CHECK_REQUEST = 3;
 
     static final byte LEADER_CHECK_RESPONSE = 4;
 
-    /// A proposal for the leader, see [ProposalForwarder]; its term stands where correlation ids
-    /// do.
+    /// A forwarded proposal, see [ProposalForwarder]. The correlation id field holds its term.
     static final byte PROPOSAL = 5;
 
-    /// The leader of that term did not take it.
+    /// The leader of that term rejected the proposal.
     static final byte PROPOSAL_REJECTED = 6;
 
-    /// A member asks its leader what has to be applied before a read, see [FollowerReadIndex].
+    /// A follower requests the read index from its leader, see [FollowerReadIndex].
     static final byte READ_INDEX_REQUEST = 7;
 
     static final byte READ_INDEX_RESPONSE = 8;
 
-    /// A [PayloadChunk], and behind it the body of a [#PROPOSAL] with the head of the large command.
+    /// A [PayloadChunk], followed by the body of a [#PROPOSAL] with the head of the large command.
     static final byte LARGE_PROPOSAL = 9;
 
-    /// The leader's response: number of the proposal (8), bytes of its payload that it has (4).
+    /// The leader's response to a chunk: proposal number (8), payload bytes received so far (4).
     static final byte PAYLOAD_RECEIVED = 10;
 
     private static final int HEADER_BYTES = 21;
@@ -94,7 +95,7 @@ record RaftFrame(
         return frame.putInt(term).flip();
     }
 
-    /// The answer to this question.
+    /// Encodes the response to this leader check.
     ByteBuffer leaderCheckResponse(boolean confirmed) {
         ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES);
         writeHeader(
@@ -108,8 +109,8 @@ record RaftFrame(
         return frame.flip();
     }
 
-    /// @param lowestPending the lowest number of which the sender has not heard yet
-    /// @param incarnation of the sender
+    /// @param lowestPending the lowest proposal number whose outcome the sender does not know yet
+    /// @param incarnation the sender's incarnation
     static ByteBuffer proposal(
             int group,
             long incarnation,
@@ -131,7 +132,7 @@ record RaftFrame(
                 .flip();
     }
 
-    /// Makes a [#LARGE_PROPOSAL] of the frame that [#proposal] made for its head.
+    /// Builds a [#LARGE_PROPOSAL] from a chunk and the [#proposal] frame of the command's head.
     static ByteBuffer largeProposal(ByteBuffer proposal, PayloadChunk chunk) {
         RaftFrame head = decode(proposal);
         int bytes = PayloadChunk.HEADER_BYTES + chunk.bytes.remaining() + head.body.remaining();
@@ -146,7 +147,7 @@ record RaftFrame(
                 .flip();
     }
 
-    /// The response to this [#LARGE_PROPOSAL].
+    /// Encodes the response to this [#LARGE_PROPOSAL].
     ByteBuffer payloadReceived(long number, int bytes) {
         ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + Long.BYTES + Integer.BYTES);
         writeHeader(frame, PAYLOAD_RECEIVED);
@@ -160,13 +161,13 @@ record RaftFrame(
     /// A part of a large command's payload.
     ///
     /// ```
-    /// isBody (1) | payloadBytes (4) | position (4) | length (4) | bytes
+    /// isStored (1) | payloadBytes (4) | position (4) | length (4) | bytes
     /// ```
     record PayloadChunk(boolean isStored, int payloadBytes, int position, ByteBuffer bytes) {
 
         private static final int HEADER_BYTES = 1 + 3 * Integer.BYTES;
 
-        /// Moves the buffer's position behind the chunk.
+        /// Decodes a chunk and moves the buffer's position past it.
         static PayloadChunk read(ByteBuffer body) {
             boolean isStored = body.get() != 0;
             int payloadBytes = body.getInt();
@@ -186,7 +187,7 @@ record RaftFrame(
         }
     }
 
-    /// Says that this proposal was not taken.
+    /// Encodes the rejection of this proposal.
     ByteBuffer rejection(long number, ProposalOutcome.Rejected rejected) {
         byte[] message = rejected.message().getBytes(StandardCharsets.UTF_8);
         ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + Long.BYTES + 1 + message.length);
@@ -194,7 +195,7 @@ record RaftFrame(
         return frame.putLong(number).put((byte) rejected.reason().number()).put(message).flip();
     }
 
-    /// What [#rejection] says, behind the number.
+    /// Decodes the part of a [#rejection] that follows the proposal number.
     static ProposalOutcome.Rejected readRejection(ByteBuffer body) {
         ProposalOutcome.Reason reason = NumberedEnum.of(ProposalOutcome.Reason.class, body.get());
         return new ProposalOutcome.Rejected(reason, StandardCharsets.UTF_8.decode(body).toString());
@@ -206,7 +207,7 @@ record RaftFrame(
         return frame.flip();
     }
 
-    /// @param index the first offset that need not be applied
+    /// @param index the read index: all offsets before it must be applied
     static ByteBuffer readIndexResponse(int group, int requestId, long incarnation, long index) {
         ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + Long.BYTES);
         writeHeader(frame, group, READ_INDEX_RESPONSE, (short) 0, (short) 0, requestId, incarnation);
@@ -215,7 +216,7 @@ record RaftFrame(
 
     /// The body of a [#PROPOSAL].
     ///
-    /// @param commands as they stand in an entry behind its header
+    /// @param commands the commands, encoded as in a log entry after its header
     record ForwardedProposal(
             long number, long lowestPending, boolean freeing, int level, int count, ByteBuffer commands) {
 

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group;
 
-/// What a group's engine has to do with other nodes. Driver thread only.
+/// Dispatches a group's incoming frames to the components that talk to other nodes. Confined to the
+/// driver thread.
 record RaftFrameDispatcher(
         PeerChannel channel,
         ReadIndex reads,

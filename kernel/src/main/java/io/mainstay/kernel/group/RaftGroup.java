@@ -2,7 +2,8 @@ package io.mainstay.kernel.group;
 
 import java.util.concurrent.Executor;
 
-/// One raft group of this node: the door through which a domain changes and reads state. Thread-safe.
+/// The API through which a domain writes and reads the state of one raft group on this node.
+/// Thread-safe.
 public interface RaftGroup {
 
     GroupInfo info();
@@ -16,19 +17,20 @@ public interface RaftGroup {
         return info().name();
     }
 
-    /// Appends the proposal to the log if this node leads the group. Never blocks; the completion is called exactly once.
+    /// Appends the proposal to the log if this node leads the group. Never blocks; the completion
+    /// is called exactly once.
     void propose(Proposal proposal);
 
-    /// Brings the proposal into the log through whoever leads the group, and answers when this
-    /// member has applied it: from then on its own views show it. While there is no leader it
-    /// waits, and a change of leader is no event: the outcome is [unknown][ProposalOutcome.Unknown]
-    /// only if nothing was heard for ten seconds.
+    /// Forwards the proposal to the current leader, and completes when this replica has applied it,
+    /// so that the local views include it. It waits while there is no leader, and survives a leader
+    /// change. The outcome is [unknown][ProposalOutcome.Unknown] only after ten seconds without a
+    /// result.
     ///
-    /// For what clients ask for. What a leader decides by itself is [proposed][#propose], since it
-    /// may be wrong when another one leads.
+    /// Use this for client requests. A leader [proposes][#propose] its own decisions instead, since
+    /// they may be wrong under another leader.
     ///
-    /// @param proposal of the level [Durability#QUORUM_FSYNC]
-    /// @param freeing as in [#proposeFreeing]
+    /// @param proposal must have the durability [Durability#QUORUM_FSYNC]
+    /// @param freeing see [#proposeFreeing]
     default void submit(Proposal proposal, boolean freeing) {
         if (freeing) {
             proposeFreeing(proposal);
@@ -37,32 +39,35 @@ public interface RaftGroup {
         }
     }
 
-    /// As [#propose], for commands that free space (cancel, delete, settle) and few others that whoever leads must not be without: taken from the reserve
-    /// when the disk watermark refuses others, and however many bytes are under way.
+    /// Like [#propose], for commands that free space (cancel, delete, settle) and a few others that
+    /// a leader must always be able to write. They may use the disk reserve below the watermark,
+    /// and are exempt from the limit on pending bytes.
     void proposeFreeing(Proposal proposal);
 
-    /// The calling thread works in turns, as event loops do. What it proposes from now on to any
-    /// group of this node it writes itself at the end of a turn, and if that is little and quickly
-    /// synced it applies it, too: completions and listeners run there. To wake other threads for a
-    /// single change costs more than the change.
+    /// Lets the calling thread, typically an event loop, commit its own proposals inline. From now
+    /// on it writes its proposals for any group of this node at the end of its iteration. If they
+    /// are small and the sync is fast it also applies them, so completions and listeners run on it.
+    /// Waking other threads for a single write costs more than the write.
     ///
-    /// @param afterIteration runs a task on the calling thread, after its present turn
+    /// @param afterIteration runs a task on the calling thread, after its current iteration
     default void enableInlineCommit(Executor afterIteration) {}
 
-    /// The group commit of this node, for those who gather commands before they propose them.
+    /// Returns this node's group commit, for callers that batch commands before proposing them.
     default GroupCommit groupCommit() {
         return GroupCommit.IMMEDIATE;
     }
 
-    /// A linearizable read without a log entry, at any member: calls `ready` on the apply thread when this member's views show everything
-    /// that was acknowledged before this call, on whichever node, or `failed` if that cannot be known (no leader for two seconds).
+    /// Performs a linearizable read barrier on any replica, without a log entry. Calls `ready` on
+    /// the apply thread once the local views include every write that any node acknowledged before
+    /// this call. Calls `failed` if that cannot be confirmed (no leader for two seconds).
     void awaitReadable(Runnable ready, java.util.function.Consumer<ProposalOutcome> failed);
 
-    /// Runs a task on the apply thread, after what was applied before and in the order of calls: for what belongs to the state but not into the log. If the
-    /// group is fenced or the node stops, `dropped` runs instead, on any thread.
+    /// Runs a task on the apply thread, after the entries applied so far and in call order. Use it
+    /// for state that belongs to the apply thread but is not replicated. If the group is fenced or
+    /// the node stops, `dropped` runs instead, on any thread.
     void execute(Runnable task, Runnable dropped);
 
-    /// The memory that large commands of this node share.
+    /// Returns the memory budget that all large commands of this node share.
     default LargeCommands largeCommands() {
         return LargeCommands.withDefaults();
     }
@@ -73,57 +78,62 @@ public interface RaftGroup {
         return true;
     }
 
-    /// The bytes of commands that were applied.
+    /// Returns the store for the payloads of applied commands.
     PayloadStore payloads();
 
-    /// Whether this member leads the group or has heard from its leader of late. [#status] names the last leader for as long as there is no other. One volatile read, a moment old.
+    /// Whether this replica is the leader or has recently reached it. In contrast, [#status]
+    /// reports the last leader until there is a new one. One volatile read; may be slightly stale.
     default boolean hasLiveLeader() {
         return status().role().hasLeader();
     }
 
-    /// Whether other nodes vote in the group: an entry costs questions, answers and syncs there, too. One volatile read, a moment old.
+    /// Whether the group has voters on other nodes, so that an entry also costs round trips and
+    /// remote syncs. One volatile read; may be slightly stale.
     default boolean isReplicated() {
         return false;
     }
 
-    /// The progress of the other members if this member leads, else none. One volatile read, up to
-    /// a second old.
+    /// Returns the progress of the other replicas if this one is the leader, else none. One
+    /// volatile read, up to a second old.
     default java.util.List<ReplicaProgress> followers() {
         return java.util.List.of();
     }
 
     GroupStatus status();
 
-    /// The acknowledgements that this member received as the leader.
+    /// Returns the acknowledgements that this replica received as the leader.
     default FollowerAcks followerAcks() {
         return new FollowerAcks();
     }
 
-    /// The time by which is judged what is due in this group, Unix time in milliseconds: that of its leader, which this member carries on. Entries are stamped
-    /// with it. May be some milliseconds before the last stamp where this member does not lead.
+    /// Returns the group's time in Unix milliseconds, which is used for entry timestamps and
+    /// deadlines. It is the leader's time, extrapolated by this replica. On a follower it may be a
+    /// few milliseconds before the last timestamp.
     long timeMs();
 
-    /// Whether the group is fenced and does not come back by itself: a restart of the node, another version or a backup is needed.
+    /// Whether the group is fenced and will not recover by itself: it needs a node restart, another
+    /// release or a backup.
     boolean isPermanentlyFenced();
 
-    /// Told of leadership changes on the apply thread, after all entries of earlier terms are applied; told at once of the
-    /// present state when added.
+    /// Adds a listener, which is notified on the apply thread after all entries of earlier terms
+    /// are applied. If this replica is already the leader, the listener is notified immediately.
     void addListener(LeadershipListener listener);
 
     interface LeadershipListener {
-        /// This member leads from now on and has applied everything of earlier terms.
+        /// Called when this replica has become the leader and has applied all earlier terms.
         void onLeadershipGained(int term);
 
-        /// This member leads no more (or the group is fenced).
+        /// Called when this replica is no longer the leader, or the group is fenced.
         void onLeadershipLost(int term);
     }
 
-    /// A moment of a group; may be old when read.
+    /// The status of a group at one instant; may be stale when read.
     ///
-    /// @param name as [RaftGroup#name]
-    /// @param leader id of the leading node, or -1
-    /// @param rebuilds how often the group was fenced and brought back in this process
-    /// @param appendedBytes of entries that came since the start, or the last rebuild
+    /// @param name see [RaftGroup#name]
+    /// @param leader the leader's node id, or -1
+    /// @param bytesUnderWay bytes of pending proposals; the name is a JSON field of the admin API
+    /// @param rebuilds how often the group was fenced and rebuilt in this process
+    /// @param appendedBytes bytes appended since the start or the last rebuild
     record GroupStatus(
             int id,
             String name,
@@ -148,7 +158,7 @@ public interface RaftGroup {
         FENCED,
         STARTING;
 
-        /// Whether the group has a leader that this member knows.
+        /// Whether this replica knows the group's leader.
         public boolean hasLeader() {
             return this == LEADER || this == FOLLOWER || this == OBSERVER;
         }

@@ -32,17 +32,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 
-/// All raft groups of this node: one driver thread runs their engines over the one journal, one
-/// thread syncs it, one applies, one makes its next files ready ([RaftScheduler]). A
-/// [PayloadRelocator] keeps the journal short.
+/// Opens, runs and administers all raft groups of this node, which share one journal. One driver
+/// thread runs their engines, one thread syncs the journal, one applies entries, and one
+/// preallocates segments (see [RaftScheduler]). A [PayloadRelocator] keeps the journal short.
 public final class RaftGroups implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroups.class);
 
-    /// How often somebody who waits for the start looks whether it can succeed.
+    /// Interval at which [#awaitReady] checks whether startup can still succeed.
     private static final long READY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /// A member that did not ask for the log for so long is away, or takes a snapshot.
+    /// A replica that has not fetched for this long is down or is installing a snapshot.
     private static final long FOLLOWER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /// See [#setCommitDelay].
@@ -53,12 +53,12 @@ public final class RaftGroups implements AutoCloseable {
     final RaftScheduler scheduler;
     private final GroupWiring wiring;
 
-    /// Groups with a member here, in the order of their ids.
+    /// The groups with a replica on this node, ordered by id.
     private final List<GroupRunner> hosted = new CopyOnWriteArrayList<>();
 
     private final Map<Integer, GroupRunner> byId = new ConcurrentHashMap<>();
 
-    /// Goes down with each hosted group that is served for the first time.
+    /// Counts down when a hosted group first becomes ready.
     private volatile CountDownLatch notReady = new CountDownLatch(0);
 
     private NodeIdentity identity;
@@ -79,39 +79,42 @@ public final class RaftGroups implements AutoCloseable {
                 new RaftScheduler(config, platform, journal, wiring, hosted, () -> notReady.countDown());
     }
 
-    /// How many groups hold queues in a data directory: as many as it was made with, `configured` in a new one. Nothing is changed.
+    /// Returns the number of data groups of a data directory: the number it was created with, or
+    /// `configured` for a new one. Changes nothing.
     ///
-    /// @throws IOException if another number than the usual one is configured for a directory that has its own, or that cannot be read
+    /// @throws IOException if the directory is unreadable, or a non-default `configured` differs
+    ///     from its number
     public static int dataGroups(Disk disk, int configured) throws IOException {
         return NodeIdentity.dataGroups(disk, configured);
     }
 
-    /// Whether the data directory founded a cluster of its own, and is none that joined another one.
+    /// Whether the data directory bootstrapped its cluster, rather than joining one.
     ///
-    /// @return null if nothing has begun there yet
+    /// @return null if the directory is not initialized yet
     public static @Nullable Boolean hasBootstrapped(Platform platform) throws IOException {
         return NodeIdentity.exists(platform.disk())
                 ? !NodeIdentity.read(platform.disk()).joined()
                 : null;
     }
 
-    /// How many groups with queues have a member in a data directory that is there.
+    /// Returns the number of data groups with a replica in an existing data directory.
     public static int dataGroups(Disk disk) throws IOException {
         return NodeIdentity.read(disk).dataGroups();
     }
 
-    /// For a data directory that is to join a cluster, see [RaftGroupsConfig.JoinInfo].
+    /// Generates the id for a data directory that will join a cluster, see
+    /// [RaftGroupsConfig.JoinInfo].
     public static String newDirectoryId(Platform platform) {
         return NodeIdentity.randomUuid(platform).toString();
     }
 
-    /// Replays the journal, restores the machines from their snapshots and makes the engines;
-    /// nothing runs yet.
+    /// Replays the journal, restores the state machines from their snapshots and creates the
+    /// engines. Starts no thread.
     ///
-    /// @param machines the state machines of each group that has a member here, asked once for each
-    /// @param migration what an earlier release kept in other groups
-    /// @param link to other nodes, if there are any
-    /// @throws IOException if the journal or a snapshot is damaged: the message says where
+    /// @param machines creates the state machines of a hosted group; called once per group
+    /// @param migration migrates state that an earlier release kept in other groups
+    /// @param link the link to other nodes, if there are any
+    /// @throws IOException if the journal or a snapshot is corrupt; the message gives the location
     public static RaftGroups open(
             RaftGroupsConfig config,
             Platform platform,
@@ -123,7 +126,7 @@ public final class RaftGroups implements AutoCloseable {
         return open(config, platform, journal, machines, migration, new GroupWiring(link));
     }
 
-    /// Opens a directory of the present format, or makes one.
+    /// Opens a directory of the current format, or creates one.
     public static RaftGroups open(
             RaftGroupsConfig config,
             Platform platform,
@@ -200,7 +203,7 @@ public final class RaftGroups implements AutoCloseable {
         if (upgrade != null) {
             upgrade.run(storage, factory.initialVoters(), migration);
         }
-        // Those of a kind that only a later release knows are kept for it.
+        // Groups of a kind that only a later release knows are preserved for that release.
         removedGroupIds = replay.unhostedGroups().stream().filter(GroupKind::isKnown).toList();
         for (int removedId : removedGroupIds) {
             SnapshotStore.deleteAll(platform.disk(), removedId);
@@ -218,7 +221,8 @@ public final class RaftGroups implements AutoCloseable {
         wiring.link().start(identity.nodeId(), identity.clusterId(), new PeerReceiver());
     }
 
-    /// What the journal has of groups with queues is from a time before others took them over. Durable on return.
+    /// Discards the journal's records of the data groups, which date from before the groups were
+    /// moved to other nodes. Durable on return.
     private void resetDataGroups(Map<Integer, GroupStorage> storage) throws IOException {
         storage.forEach(
                 (id, groupStorage) -> {
@@ -253,7 +257,7 @@ public final class RaftGroups implements AutoCloseable {
         GroupApplier.SnapshotListener snapshotListener =
                 (snapshot, timeMs) -> runOnDriver(() -> engine(id).onSnapshotWritten(snapshot, timeMs));
         GroupApplier applier = factory.newApplier(group, storage, machines, snapshotListener);
-        // Without its manifest a group has no voters and no engine: that ends the start.
+        // Without its manifest a group has no voters and no engine, so startup fails.
         storage.snapshots().latestFor(storage.log().startOffset());
         Throwable unreadable = SnapshotLoadPolicy.restore(applier);
         GroupEngine first = factory.newEngine(group, storage);
@@ -261,8 +265,9 @@ public final class RaftGroups implements AutoCloseable {
             SnapshotLoadPolicy.fence(group, unreadable);
         }
         if (wiring.isStandalone()) {
-            // A lone voter leads at once, and holds a buffer of 8 MiB until it has written that:
-            // one after the other they share it.
+            // A sole voter becomes the leader immediately, and holds an 8 MiB buffer until it has
+            // written its first batch. Doing that here, one group at a time, keeps only one such
+            // buffer alive.
             first.tick();
         }
         return new GroupRunner(
@@ -284,7 +289,7 @@ public final class RaftGroups implements AutoCloseable {
                                 this::runOnDriver));
     }
 
-    /// Of a group with a member here.
+    /// Returns the engine of a hosted group.
     GroupEngine engine(int id) {
         return runner(id).engine();
     }
@@ -333,10 +338,9 @@ public final class RaftGroups implements AutoCloseable {
         scheduler.runOnDriver(task);
     }
 
-    /// Says how long a command may wait for others while many clients write, so that they share a
-    /// sync.
+    /// Sets how long a command may linger while many clients write, so that commands share a sync.
     ///
-    /// @param timeout zero: none waits
+    /// @param maxDelay zero disables lingering
     public void setCommitDelay(Duration maxDelay) { scheduler.commitLinger.setMaxDelay(maxDelay); }
 
     /// Starts the threads.
@@ -346,28 +350,29 @@ public final class RaftGroups implements AutoCloseable {
         scheduler.start();
     }
 
-    /// Bytes of bodies that this process wrote again to free old segments of the journal.
+    /// Returns the payload bytes that this process has relocated to free old journal segments.
     public long relocatedBytes() {
         return scheduler.relocator().relocated();
     }
 
-    /// Keeps every file that a start at this moment would need, until the answer is closed; meanwhile the journal grows. A snapshot that was under way may still come
-    /// and take the place of the one before it. Any thread but the kernel's own.
+    /// Pins every file that a restart at this moment would need, until the result is closed. The
+    /// journal grows meanwhile. A snapshot that was already in progress may still complete and
+    /// replace the previous one. Do not call it on a kernel thread.
     ///
-    /// @throws IOException if somebody keeps them already
+    /// @throws IOException if another backup has pinned them
     public Closeable pinFiles() throws IOException {
         return scheduler.filePin().pin();
     }
 
-    /// Whether other nodes vote in groups that have a member here: what was answered may not have
-    /// come here yet, see [#awaitCaughtUp].
+    /// Whether this node is the only voter of all its groups. Otherwise acknowledged writes may not
+    /// have reached it yet, see [#awaitCaughtUp].
     public boolean isStandalone() {
         return !identity.joined() && hosted.stream().allMatch(runner -> runner.group().soleVoter);
     }
 
-    /// Waits until this node has everything that any node had answered before the call.
+    /// Waits until this node has applied every write that any node acknowledged before the call.
     ///
-    /// @throws IOException with a sentence for people if a group has no leader
+    /// @throws IOException with a message for the operator if a group has no leader
     public void awaitCaughtUp(Duration timeout) throws IOException, InterruptedException {
         CountDownLatch caughtUp = new CountDownLatch(hosted.size());
         AtomicReference<String> readFailure = new AtomicReference<>();
@@ -388,38 +393,40 @@ public final class RaftGroups implements AutoCloseable {
         }
     }
 
-    /// Makes the data directory of a node that was alone one of another cluster: what is in it
-    /// comes from a backup, and clients must not take its offsets and revisions for later ones. See
-    /// [ForceNewCluster] for one that was not alone.
+    /// Gives the data directory of a standalone node a new cluster id. Its content was restored
+    /// from a backup, and clients must not mistake its offsets and revisions for later ones. See
+    /// [ForceNewCluster] for a node that had peers.
     public static void assignNewClusterId(Platform platform) throws IOException {
         NodeIdentity.read(platform.disk())
                 .withNewClusterId(platform, RaftGroupsConfig.DEFAULT.dataGroups())
                 .write(platform.disk());
     }
 
-    /// Names the cluster for as long as its data lives: offsets and revisions mean nothing in another one.
+    /// Returns the id that identifies the cluster for the lifetime of its data. Offsets and
+    /// revisions are meaningless in another cluster.
     public String clusterId() {
         return identity.clusterId();
     }
 
-    /// This node's id among voters, 1 and up.
+    /// Returns this node's raft id, 1 and up.
     public int nodeId() {
         return identity.nodeId();
     }
 
-    /// The groups with a member on this node, in the order of their ids.
+    /// Returns the groups with a replica on this node, ordered by id.
     public List<RaftGroup> hosted() {
         List<RaftGroup> groups = new ArrayList<>();
         hosted.forEach(runner -> groups.add(runner.group()));
         return groups;
     }
 
-    /// Those of one kind.
+    /// Returns the hosted groups of one kind.
     public List<RaftGroup> hosted(GroupKind kind) {
         return hosted().stream().filter(group -> group.info().kind() == kind).toList();
     }
 
-    /// Ids of groups that had a member on this node and have none any more: whoever keeps files of them deletes those.
+    /// Returns the ids of groups that no longer have a replica on this node. Domains that keep
+    /// files for them must delete those.
     public List<Integer> removedGroupIds() {
         return removedGroupIds;
     }
@@ -428,19 +435,19 @@ public final class RaftGroups implements AutoCloseable {
         return group(GroupKind.META.id(1));
     }
 
-    /// @param id of a group with a member on this node
+    /// @param id the id of a group with a replica on this node
     public RaftGroup group(int id) {
         return runner(id).group();
     }
 
-    /// Lets no group write above a [FormatLevel]; without it they write up to [FormatLevel#NEWEST].
+    /// Limits the [FormatLevel] that the groups write. The default is [FormatLevel#NEWEST].
     ///
-    /// @param level what all members of the cluster can read; asked with each proposal
+    /// @param level the level that all nodes of the cluster can read; queried for each proposal
     public void limitFormatLevel(IntSupplier level) {
         hosted.forEach(runner -> runner.group().maxFormatLevel = level);
     }
 
-    /// Makes the timeouts of elections and heartbeats so many times as long as usual.
+    /// Multiplies the election and heartbeat timeouts by `factor`.
     public void setTimeoutFactor(int factor) {
         wiring.timeoutFactor = factor;
     }
@@ -455,7 +462,8 @@ public final class RaftGroups implements AutoCloseable {
         scheduler.runForOneGroup(task);
     }
 
-    /// Tells a group how to reject writes that free no space when disks are low.
+    /// Sets a group's disk state, which determines how it rejects writes that free no space when
+    /// disks are low.
     public void setDiskQuorum(int group, DiskQuorum disks) {
         runner(group).group().diskQuorum = disks;
     }
@@ -465,7 +473,8 @@ public final class RaftGroups implements AutoCloseable {
         return hosted.stream().anyMatch(each -> each.group().diskQuorum == DiskQuorum.MAJORITY_IS_LOW);
     }
 
-    /// The first group that cannot go on because a later release wrote to it; `null` if all can.
+    /// Returns the error message of the first group that is blocked on data of a later release, or
+    /// `null` if there is none.
     public @Nullable String newerFormatError() {
         for (GroupRunner runner : hosted) {
             NewerFormatException newerFormat = runner.group().newerFormat();
@@ -476,10 +485,10 @@ public final class RaftGroups implements AutoCloseable {
         return null;
     }
 
-    /// Waits until every group with a member here is served: it has a leader, on this node or
-    /// another, whose committed entries are applied here, and every listener that was added before
-    /// knows it. A [broken][GroupRunner#isBroken] group is not waited for. False if that took
-    /// longer, or a group [waits for a later release][#newerFormatError].
+    /// Waits until every hosted group is ready: it has a leader on any node, its committed entries
+    /// are applied locally, and all listeners added so far are notified. Does not wait for a
+    /// [broken][GroupRunner#isBroken] group. Returns false on timeout, or if a group [requires a
+    /// later release][#newerFormatError].
     public boolean awaitReady(Duration timeout) throws InterruptedException {
         long end = platform.clock().nanoTime() + timeout.toNanos();
         while (!notReady.await(READY_POLL_NANOS, TimeUnit.NANOSECONDS)) {
@@ -487,7 +496,7 @@ public final class RaftGroups implements AutoCloseable {
                 return false;
             }
         }
-        // Listeners are told on the apply thread, in the order in which they came.
+        // Listeners are notified on the apply thread in order, so these tasks run after them.
         CountDownLatch notified = new CountDownLatch(hosted.size());
         for (GroupRunner runner : hosted) {
             Runnable dropped = runner.isBroken() ? notified::countDown : () -> {};
@@ -496,27 +505,29 @@ public final class RaftGroups implements AutoCloseable {
         return notified.await(end - platform.clock().nanoTime(), TimeUnit.NANOSECONDS);
     }
 
-    /// Names this data directory for as long as it lives, in voter sets too.
+    /// Returns the id that identifies this data directory for its lifetime, also in voter sets.
     public String directoryId() {
         return identity.directoryId().toString();
     }
 
-    /// Whether this data directory founded its cluster, rather than joined it.
+    /// Whether this data directory bootstrapped its cluster, rather than joining it.
     public boolean hasBootstrapped() {
         return !identity.joined();
     }
 
-    /// Gives this data directory members of the groups that hold queues, which it has not. They are there after the next [#open], empty, and get what the others have.
+    /// Adds replicas of the data groups to a data directory that has none. They exist after the
+    /// next [#open], start empty, and replicate from the other nodes.
     ///
-    /// @param groups how many the cluster has
+    /// @param groups the cluster's number of data groups
     public void addDataReplicas(int groups) throws IOException {
         Check.that(hosted(GroupKind.QUEUES).isEmpty(), "this node already has replicas of the data groups");
         identity.withDataGroups(groups).write(platform.disk());
     }
 
-    /// The reverse: the next [#open] has no members of these groups, and deletes what they had. Others must have all of it.
+    /// Removes the replicas of the data groups: the next [#open] omits them and deletes their data.
+    /// Other nodes must have all of it.
     ///
-    /// @return false: nothing was done, since a vote of this node may still count
+    /// @return false if nothing was done because this node may still be a voter
     public boolean removeDataReplicas() throws IOException {
         for (RaftGroup group : hosted(GroupKind.QUEUES)) {
             RaftGroup.GroupStatus now = group.status();
@@ -528,7 +539,7 @@ public final class RaftGroups implements AutoCloseable {
         return true;
     }
 
-    /// The other nodes whose members of a group that is led here keep up with it.
+    /// Returns the other nodes whose replicas keep up with a group that this node leads.
     public Set<Integer> followers(int group) {
         Set<Integer> active = new TreeSet<>();
         long now = platform.clock().nanoTime();
@@ -544,15 +555,16 @@ public final class RaftGroups implements AutoCloseable {
         return active;
     }
 
-    /// Makes a member that observes a group a voter of it. Asked where the group is led; takes until the node has caught up, ten seconds at most.
+    /// Promotes an observer of a group to a voter. Call on the leader. Completes when the node has
+    /// caught up, after at most ten seconds.
     ///
     /// @param directory the node's [#directoryId()]
-    /// @return empty if it is one now, else a word that says why not; asking again is safe
+    /// @return an empty string on success, else the name of the error; a retry is safe
     public CompletableFuture<String> addVoter(int group, int node, String directory) {
         return runOnLeader(group, engine -> engine.membership().addVoter(node, Uuid.fromString(directory)));
     }
 
-    /// The reverse of [#addVoter]; the node goes on as an observer.
+    /// Demotes a voter to an observer; the reverse of [#addVoter].
     public CompletableFuture<String> removeVoter(int group, int node, String directory) {
         return runOnLeader(
                 group, engine -> engine.membership().removeVoter(node, Uuid.fromString(directory)));
@@ -577,17 +589,18 @@ public final class RaftGroups implements AutoCloseable {
         return result;
     }
 
-    /// Hands the leadership of a group over, if this node has it. What is submitted meanwhile waits a moment.
+    /// Transfers the leadership of a group if this node has it. Proposals submitted meanwhile are
+    /// briefly delayed.
     ///
-    /// @param successor a voter that is to lead, or -1 for whoever has most of the log
+    /// @param successor the preferred next leader, or -1 for the voter with the longest log
     public void resign(int group, int successor) {
         runOnDriver(() -> engine(group).membership().resign(successor));
     }
 
-    /// Hands over every group that others can lead, and waits until they do: a planned stop is no
-    /// fault.
+    /// Transfers the leadership of every group that has other voters, and waits for the new
+    /// leaders, so that a planned stop causes no outage.
     ///
-    /// @return false if some of them had no other leader after `timeout`
+    /// @return false if a group had no other leader within `timeout`
     public boolean resignAll(Duration timeout) throws InterruptedException {
         List<LocalGroup> led = new ArrayList<>();
         for (GroupRunner runner : hosted) {
@@ -607,7 +620,7 @@ public final class RaftGroups implements AutoCloseable {
         return true;
     }
 
-    /// Digests of the machines of a group at one moment, in order of machine number.
+    /// Returns the digests of a group's state machines at one offset, in machine number order.
     public CompletableFuture<List<Long>> digests(int id) {
         CompletableFuture<List<Long>> result = new CompletableFuture<>();
         runner(id)
@@ -619,7 +632,8 @@ public final class RaftGroups implements AutoCloseable {
         return result;
     }
 
-    /// Ends the threads in order; what is under way and was not answered is answered as unknown. The journal is the caller's to close.
+    /// Stops the threads in order. In-flight proposals complete as unknown. The caller closes the
+    /// journal.
     @Override
     public void close() {
         hosted.forEach(runner -> runner.group().stopping = true);

@@ -4,23 +4,23 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 
-/// @param nodeId this node's id among voters, 1 and up, if the data directory is new; an older one
-///     knows its own
-/// @param dataGroups groups of the kind [GroupKind#QUEUES]; fixed when the data directory is made
-/// @param serviceGroups groups of the kind [GroupKind#SERVICES]; fixed likewise
-/// @param nodeLocalGroups whether the node has groups [of its own][GroupKind#isNodeLocal]. In that
-///     of the kind [GroupKind#SCRATCH] nothing of [Durability#LEADER_MEMORY] has anything in front
-///     of it that waits
-///     for a sync
-/// @param snapshotLogBytes bytes of log after which a group takes a snapshot (more if its state is
-///     larger than half of that), and bytes of
-///     journal that it may hold back from its neighbours
-/// @param snapshotInterval time after which a group that changed takes a snapshot; later if its
-///     state is large and little has changed
-/// @param maxPendingBytes bytes of proposals that one group has taken and not answered; more are
-///     refused
-/// @param joinInfo the cluster that a new data directory becomes a member of; null: it founds its
-///     own
+/// The settings of a node's raft groups.
+///
+/// @param nodeId this node's raft id, 1 and up, for a new data directory; an existing one stores
+///     its own
+/// @param dataGroups the number of [GroupKind#QUEUES] groups; fixed when the data directory is
+///     created
+/// @param serviceGroups the number of [GroupKind#SERVICES] groups; also fixed at creation
+/// @param nodeLocalGroups whether the node has [node-local][GroupKind#isNodeLocal] groups. In the
+///     [GroupKind#SCRATCH] group, a [Durability#LEADER_MEMORY] entry never queues behind one that
+///     waits for a sync
+/// @param snapshotLogBytes log bytes after which a group takes a snapshot (more if its state is
+///     larger than half of that). Also the journal bytes that one group may keep from being deleted
+/// @param snapshotInterval time after which a changed group takes a snapshot; longer if its state
+///     is large and little has changed
+/// @param maxPendingBytes max bytes of a group's accepted but uncompleted proposals; further ones
+///     are rejected
+/// @param joinInfo the cluster that a new data directory joins; null to bootstrap a new cluster
 public record RaftGroupsConfig(
         int nodeId,
         int dataGroups,
@@ -31,13 +31,13 @@ public record RaftGroupsConfig(
         long maxPendingBytes,
         @Nullable JoinInfo joinInfo) {
 
-    /// @param cluster its id
-    /// @param directory the id under which the data directory is known there
-    /// @param dataGroups groups of the kind [GroupKind#QUEUES] that the node gets replicas of, the
-    ///     first ones
+    /// @param cluster the cluster id
+    /// @param directory the id under which the cluster knows this data directory
+    /// @param dataGroups the number of [GroupKind#QUEUES] groups that the node gets replicas of,
+    ///     counted from the first
     public record JoinInfo(String cluster, String directory, int dataGroups) {}
 
-    /// A node that founds its own cluster.
+    /// Creates the settings of a node that bootstraps its own cluster.
     public RaftGroupsConfig(
             int nodeId,
             int dataGroups,
@@ -57,7 +57,8 @@ public record RaftGroupsConfig(
                 null);
     }
 
-    /// The same for a node that joins a cluster: its raft id, and how many groups of the kind [GroupKind#SERVICES] there are, were told it there.
+    /// Returns these settings for a joining node. The cluster has assigned its raft id and reported
+    /// the number of [GroupKind#SERVICES] groups.
     public RaftGroupsConfig joining(JoinInfo cluster, int raftId, int services) {
         return new RaftGroupsConfig(
                 raftId,
@@ -70,7 +71,7 @@ public record RaftGroupsConfig(
                 cluster);
     }
 
-    /// `meta` and groups with queues only.
+    /// Creates settings with only `meta` and data groups.
     public RaftGroupsConfig(
             int nodeId,
             int dataGroups,
@@ -82,7 +83,8 @@ public record RaftGroupsConfig(
 
     private static final int SPAN_PER_SNAPSHOT = 4;
 
-    /// What bodies may hold back of the journal, beside three times their own size, before the oldest are moved to its end.
+    /// Returns the journal bytes that payloads may retain, beyond three times their own size,
+    /// before the oldest are relocated.
     long payloadSpanBytes() {
         return SPAN_PER_SNAPSHOT * Math.min(snapshotLogBytes, Long.MAX_VALUE >> 4);
     }

@@ -9,7 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/// Everything that leaves this node, of all groups: each message waits here for the journal position that it needs. Driver thread only.
+/// Holds the outgoing frames of all raft groups until the journal is synced up to the position that
+/// each requires, see [HoldRules]. Confined to the driver thread.
 final class RaftOutbox {
 
     private final PeerLink link;
@@ -24,12 +25,12 @@ final class RaftOutbox {
         this.journal = journal;
     }
 
-    /// The position that a message needs which tells of all that was written so far.
+    /// Returns the sync position for a frame that depends on everything written so far.
     long journalEnd() {
         return journal.end();
     }
 
-    /// Which versions of messages `node` reads; null while it cannot be reached.
+    /// Returns the message versions that `node` supports, or null while it is unreachable.
     @Nullable MessageVersions versionsOf(int node) {
         return link.versionsOf(node);
     }
@@ -39,7 +40,7 @@ final class RaftOutbox {
         return link.peers();
     }
 
-    /// Takes a question.
+    /// Queues a request.
     ///
     /// @param onUnreachable called by [#sendSynced()] if the link to the node is down
     void sendRequest(int node, ByteBuffer frame, long syncPosition, Runnable onUnreachable) {
@@ -51,12 +52,12 @@ final class RaftOutbox {
         return link.displayName(node);
     }
 
-    /// Takes the answer to a question of `node`.
+    /// Queues the response to a request from `node`.
     void sendResponse(int node, ByteBuffer frame, long syncPosition) {
         held.add(new HeldFrame(syncPosition, sequence++, node, frame, null));
     }
 
-    /// Sends what needs nothing that is not synced; returns true if a node was not reachable.
+    /// Sends the frames whose sync position is reached; returns true if a node was unreachable.
     boolean sendSynced() {
         boolean down = false;
         int before = held.size();
@@ -74,18 +75,18 @@ final class RaftOutbox {
         }
         IoPoller poller = link.ioPoller();
         if (poller != null && held.size() != before) {
-            // Other nodes work on it while this one syncs.
+            // Send now, so that other nodes work in parallel with this node's sync.
             poller.flush();
         }
         return down;
     }
 
-    /// True if something waits for a sync of the journal.
+    /// Whether a frame waits for a sync of the journal.
     boolean hasHeldFrames() {
         return !held.isEmpty();
     }
 
-    /// @param onUnreachable null for an answer
+    /// @param onUnreachable null for a response
     private record HeldFrame(
             long syncPosition, long sequence, int node, ByteBuffer frame, @Nullable Runnable onUnreachable) {}
 }

@@ -16,34 +16,36 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/// The threads of a node's raft groups and what each does in its turns.
+/// Runs the threads of a node's raft groups: the driver, the sync thread, the apply thread and the
+/// segment preallocator.
 ///
 /// ```
-/// propose → driver: append to the engine, poll, flush → sync thread: fdatasync → apply thread: apply, publish, answer
+/// propose → driver: append, poll, flush → sync thread: fdatasync → apply thread: apply, publish, reply
 /// ```
-/// The driver goes on while the sync runs: what arrives meanwhile is the next group commit. While
-/// little is under way it syncs and applies what it wrote itself, see [#driveAndSync]. What a lone
-/// voter keeps in memory only
-/// ([Durability#LEADER_MEMORY]) goes from the driver to the apply thread at once, and is synced
-/// with others or in its own time ([JournalSyncPolicy]).
+/// The driver keeps working during a sync; what arrives meanwhile forms the next group commit.
+/// Under light load the driver syncs and applies its writes itself, see [#driveAndSync]. A sole
+/// voter's [Durability#LEADER_MEMORY] entries go straight from the driver to the apply thread. They
+/// are synced with other entries, or after a delay ([JournalSyncPolicy]).
 final class RaftScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftScheduler.class);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// What the driver syncs and applies itself is no more than this: about what it appends while another thread would wake up.
+    /// Max bytes that the driver syncs and applies inline: about what it appends in the time that
+    /// another thread needs to wake up.
     private static final int MAX_INLINE_BYTES = 64 << 10;
 
-    /// Where most syncs take longer than this they are the sync thread's: the driver has better to do meanwhile.
+    /// If most syncs take longer than this, the sync thread does them, so that the driver can keep
+    /// working.
     private static final long FAST_SYNC_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private static final int MAX_SLOW_SYNCS = 16;
 
-    /// A guest's turn leaves the driver thread alone if that turns no more than this too late: engines count milliseconds, so what is due at one time is due a little earlier or later with
-    /// each turn.
+    /// An inline iteration does not wake the driver thread if that thread's timer is at most this
+    /// late. The engines count in milliseconds, so a deadline shifts slightly with each iteration.
     private static final long TICK_TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
-    /// The same for commands that wait for others.
+    /// The same tolerance for the deadline of lingering commands.
     private static final long COMMIT_TOLERANCE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private final Platform platform;
@@ -58,7 +60,7 @@ final class RaftScheduler {
     private final WorkSignal preallocateSignal = new WorkSignal();
     private final Queue<Runnable> driverTasks = new ConcurrentLinkedQueue<>();
 
-    /// The groups that did not rest in the driver's present turn.
+    /// The groups that were not idle in the driver's current iteration.
     private final List<GroupRunner> ticked = new ArrayList<>();
 
     private final RaftOutbox outbox;
@@ -66,33 +68,37 @@ final class RaftScheduler {
     private final PayloadRelocator relocator;
     private final BackupFilePin filePin;
 
-    /// A lone voter's driver has nothing to do after most syncs, and each wake-up costs as much as the work itself.
+    /// Whether a sync must wake the driver. A sole voter's driver has nothing to do after most
+    /// syncs, and a wake-up costs as much as the work itself.
     private volatile boolean driverWaitsForSync;
 
-    /// Whether more than the outbox does. Of whoever has the driver's turn.
+    /// Whether anything besides the outbox waits for a sync. Guarded by the driver's lock.
     private boolean groupsWaitForSync;
 
-    /// Grows with each sync that is not quick and falls with each that is, between 0 and
-    /// [#MAX_SLOW_SYNCS]. Not what they take together: on a busy machine a thread waits for the
-    /// processor now and then, and a second one to wake up would wait for it, too.
+    /// Incremented by each slow sync and decremented by each fast one, between 0 and
+    /// [#MAX_SLOW_SYNCS]. A count is used instead of the total time: on a busy machine a thread
+    /// sometimes waits for the CPU, and a second thread would have to wait too.
     private volatile int slowSyncs;
 
-    /// When the driver thread turns by itself, if nobody wakes it.
+    /// The time at which the driver thread runs if it is not woken earlier.
     private volatile long driverDueAt;
 
-    /// When the raft groups want their next turn. Of whoever has the turn.
+    /// The time at which the raft groups need their next iteration. Guarded by the driver's lock.
     private long nextTickAt;
 
-    /// Whether commands waited for others after the last turn, and until when. Likewise.
+    /// Whether commands were lingering after the last iteration, and until when. Guarded by the
+    /// driver's lock.
     private boolean lingering;
 
     private long commitAt;
 
-    /// When a guest comes again for such commands: its own timer wakes nobody as long as they are enough before. In the past if none does. Likewise.
+    /// The deadline of an inline worker's timer for lingering commands; in the past if there is
+    /// none. That timer wakes no thread if the target is reached earlier. Guarded by the driver's
+    /// lock.
     private long inlineTimerAt;
 
-    /// @param hosted groups with a member here; more may come
-    /// @param onGroupReady runs when one of them is served for the first time
+    /// @param hosted the groups with a replica on this node; the list may grow
+    /// @param onGroupReady runs when one of them first becomes ready
     RaftScheduler(
             RaftGroupsConfig config,
             Platform platform,
@@ -106,7 +112,7 @@ final class RaftScheduler {
         this.hosted = hosted;
         this.onGroupReady = onGroupReady;
         this.outbox = new RaftOutbox(wiring.link(), journal);
-        // Not where other nodes wait for the driver.
+        // No inline workers if other nodes wait for the driver.
         driverSignal.allowInlineWork(wiring::isStandalone, this::driveInline);
         this.commitLinger = new CommitLinger(platform.clock(), driverSignal::wake);
         this.syncPolicy = new JournalSyncPolicy(journal, platform.clock());
@@ -126,7 +132,7 @@ final class RaftScheduler {
         return filePin;
     }
 
-    /// Runs a task with the next turn of the driver, in which all groups have theirs.
+    /// Runs a task in the driver's next iteration, and ticks all groups in it.
     void runOnDriver(Runnable task) {
         runForOneGroup(
                 () -> {
@@ -135,7 +141,7 @@ final class RaftScheduler {
                 });
     }
 
-    /// As [#runOnDriver], for a task that [stirs][LocalGroup#active] the group that it concerns.
+    /// Like [#runOnDriver], for a task that itself marks its group as [active][LocalGroup#active].
     void runForOneGroup(Runnable task) {
         driverTasks.add(task);
         driverSignal.wake();
@@ -170,7 +176,8 @@ final class RaftScheduler {
             }
             signal.runIteration(loop);
         } catch (RuntimeException | Error e) {
-            // Each turn catches what it knows; whatever came here must not leave anybody waiting.
+            // Each iteration handles its expected failures. After any other, no caller may be left
+            // waiting.
             String name = Thread.currentThread().getName();
             LOG.error("Thread {} died and all raft groups are out of service; restart the node", name, e);
             hosted.forEach(runner -> runner.group().fencePermanently("thread " + name, e));
@@ -184,18 +191,18 @@ final class RaftScheduler {
         driveAndSync();
         driverDueAt = lacksCommitTimer() && commitAt - nextTickAt < 0 ? commitAt : nextTickAt;
         long wait = driverDueAt - platform.clock().nanoTime();
-        // A guest needs no wake-up for its turn.
+        // An inline worker needs no wake-up to run its iteration.
         return wiring.isStandalone() ? wait : Math.min(wait, commitLinger.nanosUntilExpected());
     }
 
-    /// Commands wait, and no guest comes when their time is over.
+    /// Whether commands are lingering and no inline worker has a timer for their deadline.
     private boolean lacksCommitTimer() {
         return lingering
                 && (Math.abs(commitAt - inlineTimerAt) > COMMIT_TOLERANCE_NANOS
                         || inlineTimerAt - platform.clock().nanoTime() <= 0);
     }
 
-    /// A turn of the driver on a thread that proposed something, see
+    /// Runs a driver iteration on a thread that proposed something, see
     /// [RaftGroup#enableInlineCommit].
     private void driveInline() {
         try {
@@ -211,7 +218,8 @@ final class RaftScheduler {
         }
     }
 
-    /// Sees to it that somebody comes when commands have waited long enough; false if the driver thread has to be told.
+    /// Ensures that a timer covers the deadline of lingering commands. Returns false if the driver
+    /// thread must be woken for that.
     private boolean scheduleInlineCommit() {
         if (!lingering) {
             driverSignal.cancelInlineTimer();
@@ -225,10 +233,12 @@ final class RaftScheduler {
         return true;
     }
 
-    /// The driver's turn: what it wrote it syncs and applies as well, as long as that is little and quickly done. To wake two threads for a few
-    /// messages costs more than they do.
+    /// Runs a driver iteration, then syncs and applies inline if the data is small and syncs are
+    /// fast. Waking two threads for a few messages costs more than the messages.
     ///
-    /// Where other nodes wait for its answers it syncs, for which most of them wait anyway, and applies only what is known to be quick: other commands may take seconds.
+    /// If other nodes wait for the driver's responses, it still syncs inline, since most responses
+    /// wait for the sync anyway. But it applies only commands that are known to be cheap, because
+    /// others may take seconds.
     long driveAndSync() {
         long wait = drive();
         boolean small = hasFewUnsyncedBytes();
@@ -246,7 +256,7 @@ final class RaftScheduler {
         return wait;
     }
 
-    /// A sync of the driver's own. What it held for other nodes leaves at once, and takes no further turn.
+    /// Syncs on the driver, and sends the held frames immediately instead of in another iteration.
     private void syncAndSend() {
         driverWaitsForSync = groupsWaitForSync;
         syncJournal();
@@ -262,7 +272,7 @@ final class RaftScheduler {
     long drive() {
         long syncedBefore = journal.synced();
         if (commitLinger.commitIfDue()) {
-            // Those who proposed have asked for a turn: this is it.
+            // This iteration consumes the wake-up that the proposers just signaled.
             driverSignal.consumeSignal();
         }
         for (Runnable task = driverTasks.poll(); task != null; task = driverTasks.poll()) {
@@ -297,14 +307,14 @@ final class RaftScheduler {
         } else {
             wait = Math.min(wait, untilSync);
         }
-        // A node that was not reachable is an answer for the engine. A sync may have looked before
-        // it was said that somebody waits for it.
+        // An unreachable node produces an error response for the engine. Also, a sync may have
+        // finished before `driverWaitsForSync` was set.
         boolean runAgain = unreachable || driverWaitsForSync && journal.synced() > syncedBefore;
         return scheduleNext(runAgain ? 0 : Math.max(0, wait));
     }
 
-    /// @param wait nanoseconds until the raft groups want their next turn
-    /// @return until that or the next commit
+    /// @param wait nanoseconds until the raft groups need their next iteration
+    /// @return nanoseconds until that iteration or the next commit, whichever comes first
     private long scheduleNext(long wait) {
         long untilCommit = commitLinger.nanosUntilDue();
         long now = platform.clock().nanoTime();
@@ -318,7 +328,7 @@ final class RaftScheduler {
         hosted.forEach(runner -> runner.group().active = true);
     }
 
-    /// Of the groups that had this turn: none rests that waits for a sync.
+    /// Tests only the groups ticked in this iteration: a group that waits for a sync is never idle.
     private boolean anyTicked(Predicate<GroupEngine> condition) {
         for (GroupRunner runner : ticked) {
             if (condition.test(runner.engine())) {
@@ -328,7 +338,7 @@ final class RaftScheduler {
         return false;
     }
 
-    /// The sync thread applies a little itself, too.
+    /// Runs an iteration of the sync thread, which also applies small amounts inline.
     private long syncIteration() {
         boolean small = hasFewUnsyncedBytes() && wiring.isStandalone();
         long wait = syncJournal();
@@ -363,7 +373,8 @@ final class RaftScheduler {
         return IDLE_NANOS;
     }
 
-    /// What a leader has synced is not committed yet as a rule: the driver tells when it is.
+    /// Whether a group has committed entries to apply. What a leader has just synced is usually not
+    /// committed yet; the driver signals when it is.
     private boolean hasUnappliedCommits() {
         for (GroupRunner runner : hosted) {
             if (runner.group().log.committedEnd() > runner.group().applied + 1) {
@@ -373,7 +384,8 @@ final class RaftScheduler {
         return false;
     }
 
-    /// Leaves snapshots and old segments to the apply thread, which looks after them once a second.
+    /// Applies entries, but leaves snapshots and relocation to the apply thread, which checks them
+    /// once a second.
     private void applyInline() {
         boolean more = false;
         for (GroupRunner runner : hosted) {
@@ -399,7 +411,7 @@ final class RaftScheduler {
         boolean snapshotTaken = false;
         for (GroupRunner runner : hosted) {
             more |= applyRound(runner);
-            // Never two at once: the next group's turn comes with the next round.
+            // At most one snapshot per iteration; the next group follows in the next one.
             snapshotTaken = snapshotTaken || !filePin.isPinned() && runner.applier().snapshotIfDue();
         }
         more |= !filePin.isPinned() && relocator.startIfDue(hosted);
@@ -415,7 +427,7 @@ final class RaftScheduler {
         return more;
     }
 
-    /// Ends the threads in order.
+    /// Stops the threads in order.
     void stop() {
         for (WorkSignal signal : List.of(driverSignal, syncSignal, applySignal, preallocateSignal)) {
             if (!signal.stop()) {

@@ -16,11 +16,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Linearizable reads without a log entry: the leader notes its high watermark, has a majority of the voters confirm that it still leads, and
-/// serves the read once that much is applied.
+/// Linearizable reads without a log entry: the leader notes its high watermark, has a majority of
+/// the voters confirm that it still leads, and serves the read once that much is applied.
 ///
-/// One round is under way at a time and serves all reads that came before it began. The engine knows no high watermark until an entry of
-/// the leader's own term is committed; reads wait until then.
+/// One round is in flight at a time and serves all reads that arrived before it started. The engine
+/// has no high watermark until an entry of the leader's own term is committed; reads wait until
+/// then.
 final class ReadIndex {
 
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -62,7 +63,7 @@ final class ReadIndex {
         return voters.get().size();
     }
 
-    /// Whether this member votes and nobody else does. Any thread.
+    /// Whether this replica is the only voter. Any thread.
     boolean isOnlyVoter() {
         Set<Integer> all = voters.get();
         return all.size() == 1 && all.contains(group.nodeId);
@@ -73,10 +74,11 @@ final class ReadIndex {
         return voters.get().stream().sorted().toList();
     }
 
-    /// Does what is due; returns the nanoseconds until there is more. Driver thread only, as all that follows.
+    /// Advances the pending reads; returns the nanoseconds until the next call is due. This and all
+    /// following methods are confined to the driver thread.
     long tick() {
         if (group.readRequests.isEmpty() && waiting.isEmpty() && round == null && followerReads.isEmpty()) {
-            // Most groups, most of the time.
+            // The common case for most groups.
             return Long.MAX_VALUE;
         }
         for (Read read = group.readRequests.poll(); read != null; read = group.readRequests.poll()) {
@@ -84,7 +86,7 @@ final class ReadIndex {
         }
         int term = leaderTerm();
         if (round != null && round.term != term) {
-            // Whoever leads next is asked.
+            // Retry the reads with the next leader.
             waiting.addAll(round.reads);
             round = null;
         }
@@ -128,7 +130,8 @@ final class ReadIndex {
         pending.requestedAt = group.clock.nanoTime();
         for (int voter : voters()) {
             if (!pending.confirmedBy.contains(voter)) {
-                // Nothing is told that a power cut could take back, so nothing is held.
+                // The request reveals nothing that a power failure could undo, so it need not wait
+                // for a sync.
                 outbox.sendRequest(
                         voter,
                         RaftFrame.leaderCheckRequest(group.id, pending.id, incarnation, pending.term),
@@ -184,7 +187,7 @@ final class ReadIndex {
         }
     }
 
-    /// Fails what waits: this member cannot serve it.
+    /// Fails all pending reads, because this replica cannot serve them.
     void failAll(ProposalOutcome outcome) {
         for (Read read = group.readRequests.poll(); read != null; read = group.readRequests.poll()) {
             waiting.add(read);
@@ -203,8 +206,8 @@ final class ReadIndex {
         reads.forEach(read -> group.runCallback("read callback", () -> read.failed.accept(outcome)));
     }
 
-    /// Another node asks whether it leads: yes if we follow it in that very term. Who says so has given no vote for a later term that
-    /// anybody has heard of.
+    /// Confirms another node's leadership if this replica follows it in exactly that term. A
+    /// replica that confirms has not sent a vote for a later term.
     void onLeaderCheckRequest(int node, RaftFrame request) {
         var leader = client.leaderAndEpoch();
         boolean follows = leader.epoch() == request.body().getInt() && leader.isLeader(node); outbox.sendResponse(node, request.leaderCheckResponse(follows), 0);

@@ -3,13 +3,14 @@ package io.mainstay.kernel.group;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// Blocks of bodies that wait for the snapshot that they belong to. They hold the journal meanwhile. Thread-safe.
+/// Payload blocks that wait for their snapshot to be installed. They retain their journal records
+/// meanwhile. Thread-safe.
 final class ReceivedPayloadBlocks {
 
-    /// In their order in the journal.
+    /// In journal order.
     private final ArrayDeque<PayloadBlock> blocks = new ArrayDeque<>();
 
-    /// Where the first of them lies, or [JournalPayloadStore#NO_POSITION].
+    /// The journal position of the first block, or [JournalPayloadStore#NO_POSITION].
     private volatile long position = JournalPayloadStore.NO_POSITION;
 
     synchronized void add(List<PayloadBlock> added) {
@@ -30,8 +31,8 @@ final class ReceivedPayloadBlocks {
         return List.copyOf(blocks);
     }
 
-    /// The journal position from which on they are needed, or [JournalPayloadStore#NO_POSITION].
-    /// Takes no lock.
+    /// Returns the oldest journal position that the blocks need, or
+    /// [JournalPayloadStore#NO_POSITION]. Lock-free.
     long position() {
         return position;
     }

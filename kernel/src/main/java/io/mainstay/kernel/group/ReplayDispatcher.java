@@ -7,18 +7,19 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeSet;
 
-/// The replay of a node: each group takes its own records. Groups that have no member here any more are passed over.
+/// Dispatches the records of a journal replay to their raft groups. Skips groups that no longer
+/// have a replica on this node.
 final class ReplayDispatcher implements Journal.ReplayHandler {
 
     private final Map<Integer, Journal.ReplayHandler> replays;
     private final TreeSet<Integer> unhostedGroups = new TreeSet<>();
 
-    /// @param replays by group
+    /// @param replays the handlers by group id
     ReplayDispatcher(Map<Integer, Journal.ReplayHandler> replays) {
         this.replays = replays;
     }
 
-    /// Groups without a member here that have records in the journal.
+    /// Returns the groups that have records in the journal but no replica on this node.
     TreeSet<Integer> unhostedGroups() {
         return unhostedGroups;
     }

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-/// How far a member of a raft group has replicated the log, as the leader knows it.
+/// The replication progress of one replica of a raft group, as known to the leader.
 ///
 /// @param endOffset the end of its log; -1 if it has not fetched in this term
 /// @param sinceFetchMs time since its last fetch; -1 if it has not fetched in this term

@@ -2,7 +2,8 @@ package io.mainstay.kernel.group;
 
 import java.nio.ByteBuffer;
 
-/// Takes the place of a machine that has left a group: what its log and its snapshots still say to that machine is passed over.
+/// A no-op placeholder for a state machine that has moved out of a raft group. It ignores the
+/// commands and snapshot sections that remain for it.
 public final class RetiredMachine implements StateMachine<Boolean, Boolean> {
 
     private final MachineId id;
@@ -28,17 +29,17 @@ public final class RetiredMachine implements StateMachine<Boolean, Boolean> {
 
     @Override
     public void publish(long appliedOffset) {
-        // There is nothing to see.
+        // There is no view.
     }
 
     @Override
     public void snapshot(SnapshotSink sink) {
-        // There is nothing to keep.
+        // There is no state.
     }
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        // What it held lies elsewhere now.
+        // The state was migrated to another group.
     }
 
     @Override

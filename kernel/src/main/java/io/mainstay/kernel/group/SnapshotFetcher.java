@@ -23,30 +23,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// What a member needs beside the state of the machines before it may take over a snapshot of another one: the bodies that are still needed, and files that the state names. The
-/// engine fetches the snapshot when everything is here and synced; until then it asks the leader for nothing, again and again, so that both know of each other.
+/// Fetches the live payloads and the files that a leader's snapshot refers to, before the snapshot
+/// may be installed. The engine fetches the snapshot itself once they are all synced locally. Until
+/// then it sends zero-byte snapshot fetches, which act as heartbeats.
 ///
 /// ```
-/// LENGTH   how long is the sequence of all entries in the snapshot?
-/// MISSING  apply thread: which ranges of it does no block here stand for?
-/// BODIES   one piece after the other goes to the journal
-/// FILES    which files are there? The leader keeps them for a while
-/// COPYING  one piece after the other goes to a file
-/// SYNCING  → COMPLETE
+/// LENGTH    request the total entry bytes of the snapshot
+/// MISSING   apply thread: find the address ranges that no local block covers
+/// PAYLOADS  fetch them chunk by chunk into the journal
+/// FILES     request the file list; the leader pins the files for a while
+/// COPYING   fetch the files chunk by chunk
+/// SYNCING   → COMPLETE
 /// ```
-/// What has come stays: after a cut, a new leader or a newer snapshot only the rest is asked for. So it ends, however much the leader takes meanwhile. Nothing is larger than a
-/// piece. Driver thread, but for what says otherwise.
+/// The transfer is resumable: after a disconnect, a leader change or a newer snapshot, only the
+/// rest is fetched. So it finishes however much the leader appends meanwhile. No message or buffer
+/// is larger than one chunk. Confined to the driver thread unless noted.
 final class SnapshotFetcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetcher.class);
 
-    /// After a failure.
+    /// Delay before a retry.
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /// Nobody wants the snapshot any more if the engine did not ask for so long.
+    /// The transfer is aborted if the engine has not requested the snapshot for this long.
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /// A whole record of the journal is read for each body in it.
+    /// Blocks are kept small because reading one payload reads its whole journal record.
     private static final int MAX_BLOCK_BYTES = 256 << 10;
 
     private static final long MIN_SPAN = 64 << 10;
@@ -71,14 +73,14 @@ final class SnapshotFetcher {
     private final BulkLink link;
     private final Threads threads;
 
-    /// Shared by all groups: one piece is under way at a time.
+    /// Shared by all groups: one chunk is in flight at a time.
     private final AtomicBoolean fetchInFlight;
 
     private Stage stage = Stage.IDLE;
     private @Nullable OffsetAndEpoch snapshot;
     private int leader;
 
-    /// Answers of earlier questions are nobody's.
+    /// Incremented to invalidate the responses to earlier requests.
     private int generation;
 
     private boolean requestInFlight;
@@ -90,7 +92,7 @@ final class SnapshotFetcher {
     private long writtenUpTo;
     private long receivedBytes;
 
-    /// By name, what there is to copy, and how much of it is here.
+    /// The size of each file to copy, and the bytes copied so far, by file name.
     private final Map<String, Long> files = new TreeMap<>();
 
     private final Map<String, Long> copied = new TreeMap<>();
@@ -110,15 +112,15 @@ final class SnapshotFetcher {
         this.fetchInFlight = fetchInFlight;
     }
 
-    /// The engine wants a snapshot of that node.
+    /// Starts or continues the transfer for a snapshot that the engine requests from `node`.
     ///
-    /// @return whether it may have it
+    /// @return whether the transfer is complete, so that the engine may fetch the snapshot
     boolean prepare(OffsetAndEpoch snapshotId, int node) {
         long now = group.clock.nanoTime();
         lastRequestedAt = now;
         if (!snapshotId.equals(snapshot) || node != leader) {
             if (stage == Stage.COMPLETE) {
-                // What was copied has other names by now.
+                // The files of the completed transfer have been renamed by now.
                 copied.clear();
             }
             snapshot = snapshotId;
@@ -129,7 +131,8 @@ final class SnapshotFetcher {
         return group.rules.mayInstallSnapshot(stage == Stage.COMPLETE);
     }
 
-    /// True once if the engine is to ask anew which snapshot there is.
+    /// Returns true once if the snapshot is outdated and the engine must request the leader's
+    /// latest.
     boolean consumeOutdated() {
         if (stage != Stage.OUTDATED) {
             return false;
@@ -148,12 +151,12 @@ final class SnapshotFetcher {
         generation++;
     }
 
-    /// Somebody waits for a sync of what was written.
+    /// Whether the transfer waits for a sync of the journal.
     boolean isWaitingForSync() {
         return stage == Stage.SYNCING;
     }
 
-    /// Does what is due; returns the nanoseconds until there is more.
+    /// Advances the transfer; returns the nanoseconds until the next step is due.
     long tick() {
         if (snapshot == null) {
             return Long.MAX_VALUE;
@@ -197,7 +200,7 @@ final class SnapshotFetcher {
         return IDLE_TIMEOUT_NANOS;
     }
 
-    /// The member goes on without it, or has it.
+    /// Ends the transfer, because the snapshot is installed or no longer needed.
     private void reset() {
         enterStage(Stage.IDLE, 0);
         snapshot = null;
@@ -244,7 +247,7 @@ final class SnapshotFetcher {
                 response -> onPayloads(range, response));
     }
 
-    /// The file that is to be copied on; null if all are here.
+    /// Returns the next file to copy, or null if all are complete.
     private @Nullable String nextIncompleteFile() {
         for (Map.Entry<String, Long> file : files.entrySet()) {
             if (copied.getOrDefault(file.getKey(), 0L) < file.getValue()) {
@@ -285,10 +288,10 @@ final class SnapshotFetcher {
         void run() throws IOException;
     }
 
-    /// What the disk does must not hold up the driver.
+    /// Runs disk I/O on a separate thread, so that it does not block the driver.
     private void runOffDriver(DiskTask task, Runnable then) {
         int startGeneration = generation;
-        // Nothing else is asked meanwhile.
+        // Send no request until the task has finished.
         nextAt = group.clock.nanoTime() + Long.MAX_VALUE / 4;
         threads.start(
                 "mainstay-intake",
@@ -314,7 +317,8 @@ final class SnapshotFetcher {
                 });
     }
 
-    /// Files may be gone meanwhile: then there is another snapshot.
+    /// Schedules a retry. It lists the files again, because a newer snapshot may have replaced
+    /// them.
     private void onFailure(String reason) {
         LOG.debug("Raft group {}: failed to fetch the payloads or files of a snapshot, retrying: {}", group.name, reason);
         if (stage == Stage.COPYING) {
@@ -396,7 +400,7 @@ final class SnapshotFetcher {
                                 block.duplicate(),
                                 false);
             } catch (JournalFullException e) {
-                // It waits until there is space.
+                // Retry until the disk has space.
                 nextAt = group.clock.nanoTime() + IDLE_TIMEOUT_NANOS / 3;
                 return;
             }
@@ -404,7 +408,7 @@ final class SnapshotFetcher {
             writtenUpTo = recordEnd;
             receivedBytes += block.remaining();
         }
-        // As much as filled a piece, or more where little is needed.
+        // Adapt the span to what filled one chunk, or double it if the range has few live payloads.
         boolean wholeSpan = reached >= Math.min(range[1], range[0] + span);
         span = Math.clamp(wholeSpan ? 2 * span : reached - range[0], MIN_SPAN, MAX_SPAN);
         range[0] = reached;

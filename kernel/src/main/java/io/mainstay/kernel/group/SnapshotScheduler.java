@@ -15,27 +15,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// When the state of a group is written, and which files are kept for a member that copies them. Apply thread only, but for what says otherwise.
+/// Decides when a raft group takes a snapshot, and writes its state. Also pins the snapshot's files
+/// while another replica copies them. Confined to the apply thread unless noted.
 final class SnapshotScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotScheduler.class);
 
-    /// A state that cannot have more than this part of [RaftGroupsConfig#snapshotLogBytes] is written at once: another thread would cost more.
+    /// A state that cannot exceed [RaftGroupsConfig#snapshotLogBytes] divided by this is written
+    /// synchronously, because a thread would cost more.
     private static final long SMALL_STATE_DIVISOR = 64;
 
-    /// A snapshot that could not be written is tried again after so long.
+    /// Delay before a failed snapshot is retried.
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /// After the last word of somebody who copies the files of a snapshot, the next one may be taken.
+    /// Time that the next snapshot is postponed after each request for the current snapshot's
+    /// files.
     private static final long PIN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /// It is taken all the same when the log has so many times more than after it usually is.
+    /// A pin is ignored once the log has grown to this multiple of the normal snapshot threshold.
     private static final long MAX_PINNED_LOG_FACTOR = 16;
 
     /// A state of up to this size is written after each [RaftGroupsConfig#snapshotInterval].
     private static final long CHEAP_STATE_BYTES = 1 << 20;
 
-    /// A larger one waits until the log has grown by this part of it...
+    /// A larger state waits until the log has grown by its size divided by this...
     private static final long STATE_PER_LOG_BYTE = 4;
 
     /// ...or for this many intervals.
@@ -54,15 +57,15 @@ final class SnapshotScheduler {
     private long stateBytes;
     private long payloadBytesAtSnapshot;
 
-    /// What the state needed of bodies at its last snapshot or restore.
+    /// The live payload bytes at the last snapshot or restore.
     private long retainedPayloadBytes;
 
     private long snapshotNanos;
 
-    /// The offset of the snapshot that was taken last and is not known to be the group's yet, or -1.
+    /// The offset of the last written snapshot if the engine has not confirmed it yet, or -1.
     private long unconfirmedSnapshot = -1;
 
-    /// Bytes of all entries in that snapshot.
+    /// Total entry bytes of that snapshot.
     private long unconfirmedBytes;
 
     private boolean snapshotFailed;
@@ -72,7 +75,7 @@ final class SnapshotScheduler {
 
     private volatile boolean pinned;
 
-    /// The one that another thread writes. Written by the apply thread.
+    /// The snapshot that a background thread is writing. Set by the apply thread.
     private volatile @Nullable AsyncSnapshot asyncSnapshot;
 
     SnapshotScheduler(
@@ -97,19 +100,19 @@ final class SnapshotScheduler {
         this.snapshotNanos = group.clock.nanoTime();
     }
 
-    /// The machines were restored from a snapshot of so many bytes.
+    /// Called after the state machines were restored from a snapshot of the given size.
     void onRestored(long bytes) {
         retainedPayloadBytes = machines.livePayloadBytes();
         stateBytes = bytes;
         bytesSinceSnapshot = 0;
     }
 
-    /// So many bytes of the log were applied.
+    /// Counts applied log bytes.
     void onApplied(int bytes) {
         bytesSinceSnapshot += bytes;
     }
 
-    /// The group is fenced: what is being written is of no use.
+    /// Cancels the snapshot in progress, because the group is fenced.
     void cancel() {
         AsyncSnapshot writing = asyncSnapshot;
         if (writing != null) {
@@ -119,12 +122,12 @@ final class SnapshotScheduler {
 
     /// Takes a snapshot if one is due; returns true if it took one.
     ///
-    /// @param stopped nothing is applied any more
-    /// @param withinCommand the last entry is a chunk of a large command, which no snapshot may
-    ///     split
+    /// @param stopped whether the applier has stopped
+    /// @param withinCommand whether the last entry is a chunk of a large command, which no snapshot
+    ///     may split
     /// @param next the first offset that is not applied
-    /// @param lastEpoch of the entry before it, as `lastTimeMs`
-    /// @param entryBytes of all entries before it
+    /// @param lastEpoch the epoch of the last applied entry; `lastTimeMs` is its timestamp
+    /// @param entryBytes total bytes of all applied entries
     boolean snapshotIfDue(
             boolean stopped,
             boolean withinCommand,
@@ -148,13 +151,14 @@ final class SnapshotScheduler {
                 || arePinned()
                 || next <= group.snapshotOffset
                 || bytesSinceSnapshot == 0
-                // One that waits for a sync, or for its manifest, is not overtaken by the next one.
+                // Do not overtake a snapshot that waits for a sync or for its manifest.
                 || (snapshotFailed || unconfirmedSnapshot >= 0)
                         && group.clock.nanoTime() - snapshotNanos < RETRY_NANOS) {
             return false;
         }
         Duration age = Duration.ofNanos(group.clock.nanoTime() - snapshotNanos);
-        // A large state is written the less often, so that it never costs more than the log itself.
+        // A larger state is written less often, so that snapshots never cost more than the log
+        // itself.
         if (bytesSinceSnapshot < Math.max(config.snapshotLogBytes(), 2 * stateBytes)
                 && !isDueByAge(age)
                 && !retainsTooMuchJournal()) {
@@ -167,9 +171,10 @@ final class SnapshotScheduler {
                         lastTimeMs,
                         entryBytes,
                         bytesSinceSnapshot,
-                        // Bodies that are applied while another thread writes the state must stay.
+                        // Payloads that are applied while another thread writes the state must be
+                        // retained.
                         Math.min(machines.payloadsNeededFrom(), entryBytes));
-        // It grew by what the log brought at most.
+        // The state grew by at most the applied log bytes.
         boolean small = stateBytes + bytesSinceSnapshot < config.snapshotLogBytes() / SMALL_STATE_DIVISOR;
         FrozenState state = small ? null : machines.frozenState();
         bytesSinceSnapshot = 0;
@@ -184,8 +189,9 @@ final class SnapshotScheduler {
                 started, () -> snapshots.writeState(id, lastTimeMs, entryBytes, machines::snapshot));
     }
 
-    /// A snapshot shortens the next start and frees the journal. For a large state that is worth
-    /// its cost only if enough log or enough bodies go with it.
+    /// Whether the snapshot interval triggers a snapshot. A snapshot shortens the next start and
+    /// frees journal space. For a large state that is worth its cost only if it releases enough log
+    /// or payloads.
     private boolean isDueByAge(Duration age) {
         Duration interval = config.snapshotInterval();
         return age.compareTo(interval) >= 0
@@ -196,7 +202,7 @@ final class SnapshotScheduler {
                         || age.dividedBy(MAX_INTERVALS).compareTo(interval) >= 0);
     }
 
-    /// Writes a state or finds out how that ended; returns its bytes.
+    /// Writes a state, or fetches the result of a background write; returns the state's size.
     private interface StateWriter {
         long stateBytes() throws IOException;
     }
@@ -205,7 +211,7 @@ final class SnapshotScheduler {
         asyncSnapshot = null;
         return !stopped
                 && !group.isFenced()
-                // A leader's snapshot that was taken over meanwhile has more.
+                // A leader's snapshot that was installed meanwhile is newer.
                 && written.id.offset() > Math.max(group.snapshotOffset, log.startOffset())
                 && complete(written, written::stateBytes);
     }
@@ -216,8 +222,8 @@ final class SnapshotScheduler {
             stateBytes = written.stateBytes();
             payloads.releaseBefore(started.payloadsFrom);
         } catch (IOException | OutOfMemoryError e) {
-            // Machines only tell their state, so it is sound, and its log is kept: nobody needs to
-            // notice.
+            // A snapshot only reads the state, so the state is intact, and the log is kept. Clients
+            // are not affected.
             snapshotFailed = true;
             bytesSinceSnapshot += started.logBytes;
             LOG.warn(
@@ -237,7 +243,7 @@ final class SnapshotScheduler {
         return true;
     }
 
-    /// The node stops. Any thread, after the apply thread.
+    /// Called when the node stops, on any thread, after the apply thread has stopped.
     void close() {
         AsyncSnapshot writing = asyncSnapshot;
         if (writing != null) {
@@ -245,7 +251,8 @@ final class SnapshotScheduler {
         }
     }
 
-    /// A quiet group's few entries hold segments that a busy neighbour fills: more of them than its bodies would hold anyway.
+    /// Whether an idle group's few entries retain segments that busier groups have filled, beyond
+    /// what its payloads would retain anyway.
     private boolean retainsTooMuchJournal() {
         long end = group.journal.end();
         long snapshot = log.positionAfter(group.snapshotOffset - 1);
@@ -253,10 +260,11 @@ final class SnapshotScheduler {
                 > Math.max(config.snapshotLogBytes(), payloadBytesAtSnapshot);
     }
 
-    /// Names the files beside the latest snapshot, and keeps them for some seconds, as nothing goes that a snapshot names before there is another one.
+    /// Lists the files of the latest snapshot and pins them for a few seconds. Postponing the next
+    /// snapshot is enough, because a snapshot's files are deleted only after a newer one exists.
     ///
-    /// @return name and bytes of each; null if the snapshot is not the latest
-    /// @throws IOException also if another one is being taken
+    /// @return the size of each file by name; null if the snapshot is not the latest
+    /// @throws IOException also if another snapshot is in progress
     @Nullable Map<String, Long> pinFiles(OffsetAndEpoch snapshot) throws IOException {
         if (unconfirmedSnapshot >= 0 || asyncSnapshot != null) {
             throw new IOException("another snapshot is in progress");
@@ -268,7 +276,7 @@ final class SnapshotScheduler {
         return snapshots.fileSizes(machines.filesDirectories());
     }
 
-    /// Somebody still reads them. Any thread.
+    /// Renews the pin, because another node is still copying the files. Any thread.
     void pinFiles() {
         pinnedUntil = group.clock.nanoTime() + PIN_NANOS;
         pinned = true;

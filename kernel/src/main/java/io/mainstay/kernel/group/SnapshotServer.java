@@ -16,23 +16,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 
-/// Gives other nodes what the snapshots of this one's groups need beside the state of the machines,
-/// see [SnapshotFetcher]. One piece a question, which costs the apply thread a look at a few
-/// thousand entries at most; the disk is read elsewhere.
+/// Serves the payloads and files that this node's snapshots refer to, see [SnapshotFetcher]. Each
+/// request returns one chunk, for which the apply thread examines at most a few thousand entries.
+/// Other threads read the disk.
 final class SnapshotServer implements BulkLink.Handler {
 
-    /// What is asked. Numbers go over the wire.
+    /// The request types. The numbers are part of the wire format.
     ///
     /// ```
-    /// question: what (1) | group (4) | offset (8), epoch (4) of the snapshot | more
-    /// LENGTH    → length of the sequence of all entries in the snapshot (8)
-    /// BODIES    from (8), to (8): addresses | look no further than so many bytes (8) | most bytes of the answer (4)
-    ///           → the address up to which the answer goes (8) | payload of a [PayloadBlock], or nothing if nothing is needed
-    /// FILES     → for each file: its name and its bytes; they are kept for some seconds
-    /// FILE      name, from (8) → bytes from there on
-    /// COPIES    as BODIES, for a member whose own are damaged: only what is sound here. The snapshot means nothing
+    /// request:  type (1) | group (4) | snapshot offset (8) | snapshot epoch (4) | arguments
+    /// LENGTH    → total entry bytes of the snapshot (8)
+    /// PAYLOADS  from address (8) | to address (8) | max span to examine (8) | max response bytes (4)
+    ///           → end address of the response (8) | a [PayloadBlock], or nothing if no payload is live
+    /// FILES     → the name and size of each file; the files are pinned for a few seconds
+    /// FILE      name | from position (8) → the bytes from that position
+    /// REPAIR    like PAYLOADS, for a replica with corrupt payloads; reads only the local disk
+    ///           and ignores the snapshot id
     /// ```
-    /// An empty answer: the snapshot is not there any more, or not the latest.
+    /// An empty response means that the snapshot is deleted or is not the latest.
     static final byte LENGTH = 1;
 
     static final byte PAYLOADS = 2;
@@ -47,7 +48,7 @@ final class SnapshotServer implements BulkLink.Handler {
     private final IntFunction<@Nullable GroupRunner> groups;
     private final Threads threads;
 
-    /// @param groups by id; null where this node has no member
+    /// @param groups looks up a group by id; returns null if this node has no replica
     SnapshotServer(IntFunction<@Nullable GroupRunner> groups, Threads threads) {
         this.groups = groups;
         this.threads = threads;
@@ -77,7 +78,7 @@ final class SnapshotServer implements BulkLink.Handler {
         return requestHeader(FILE, group, snapshot, fields.remaining()).put(fields);
     }
 
-    /// Asks for [#REPAIR].
+    /// Encodes a request for [#REPAIR].
     static ByteBuffer repairRequest(int group, long from, long to, int max) {
         return requestHeader(REPAIR, group, new OffsetAndEpoch(0, 0), 3 * Long.BYTES + Integer.BYTES)
                 .putLong(from)
@@ -151,7 +152,7 @@ final class SnapshotServer implements BulkLink.Handler {
                 : ByteBuffer.allocate(Long.BYTES).putLong(length).flip();
     }
 
-    /// The list is made on the apply thread, where no block is written meanwhile.
+    /// Lists the files on the apply thread, so that no block is written meanwhile.
     private static CompletionStage<ByteBuffer> files(GroupRunner runner, OffsetAndEpoch snapshot) {
         CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
         runner.group()

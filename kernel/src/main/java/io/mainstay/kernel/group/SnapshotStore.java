@@ -28,13 +28,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
-/// The snapshots of one group: for each id a manifest, which is the engine's snapshot and says who votes, and beside it the state of the
-/// machines. Both are durable before they bear their names; the state is written first, so a manifest never stands without its state.
+/// Stores the snapshots of one raft group. Each has a manifest, which is the engine's snapshot and
+/// holds the voter set, and a file with the state machines' state. Both are synced before they are
+/// renamed into place. The state is written first, so a manifest never exists without its state.
 ///
-/// An id's offset is the first one that the snapshot does not contain.
+/// A snapshot id's offset is the first one that the snapshot does not contain.
 final class SnapshotStore {
 
-    /// The state before the first entry.
+    /// The id of the snapshot before the first entry.
     static final OffsetAndEpoch INITIAL = new OffsetAndEpoch(0, 0);
 
     private static final String MANIFEST = ".manifest";
@@ -42,14 +43,15 @@ final class SnapshotStore {
     private static final Pattern MANIFEST_NAME = Pattern.compile("(\\d{20})-(\\d{10})\\.manifest");
     private static final String TEMPORARY = ".tmp";
 
-    /// Says that the files which a snapshot of another member names are here, under names that end
-    /// with [#INCOMING].
+    /// Suffix of a marker file: all files of another replica's snapshot were received, under names
+    /// that end with [#INCOMING].
     private static final String FILES = ".files";
 
     private static final String INCOMING = ".arrived";
     private static final int STATE_HEADER_BYTES = 2 * Long.BYTES;
 
-    /// A large state is synced on the way: a sync of all of it would hold up the journal's on the same disk.
+    /// A large state is synced incrementally, because one large sync would stall the journal's
+    /// syncs on the same disk.
     private static final long SYNC_BYTES = 1 << 20;
 
     private final Disk disk;
@@ -57,8 +59,8 @@ final class SnapshotStore {
     private final boolean bootstrappedHere;
     private final ConcurrentSkipListSet<OffsetAndEpoch> ids = new ConcurrentSkipListSet<>();
 
-    /// @param bootstrappedHere whether the group began on this node: then there is always a
-    ///     snapshot
+    /// @param bootstrappedHere whether this node bootstrapped the group, in which case a snapshot
+    ///     always exists
     SnapshotStore(Disk disk, int group, boolean bootstrappedHere) throws IOException {
         this.bootstrappedHere = bootstrappedHere;
         this.disk = disk;
@@ -82,14 +84,14 @@ final class SnapshotStore {
         return "snapshots/" + group;
     }
 
-    /// Removes whatever there is of a group that has no member here.
+    /// Deletes all snapshot files of a group that has no replica on this node.
     static void deleteAll(Disk disk, int group) throws IOException {
         for (String name : disk.list(directory(group))) {
             disk.delete(directory(group) + "/" + name);
         }
     }
 
-    /// A crash between the files of a snapshot leaves some that nothing refers to.
+    /// Deletes the orphans that a crash between the files of a snapshot leaves.
     private void deleteStatesWithoutManifest() throws IOException {
         for (String name : disk.list(directory)) {
             String manifest = name.replace(STATE, MANIFEST).replace(FILES, MANIFEST);
@@ -111,27 +113,28 @@ final class SnapshotStore {
         return ids.isEmpty() ? Optional.empty() : Optional.of(ids.last());
     }
 
-    /// The first snapshot that does not end before `offset`.
+    /// Returns the first snapshot that does not end before `offset`.
     Optional<OffsetAndEpoch> earliestFrom(long offset) {
         return ids.stream().filter(id -> id.offset() >= offset).findFirst();
     }
 
-    /// What a group's machines hold at a snapshot.
+    /// The state of a group's state machines in a snapshot.
     ///
-    /// @param timeMs leader time of the last entry in it; the next leader's time starts there
-    /// @param entryBytes bytes of all entries before it, since the first: where addresses go on,
-    ///     see [PayloadStore]
-    /// @param machines their sections, see [StateMachineSet]
+    /// @param timeMs the timestamp of the last entry; the next leader's time continues from it
+    /// @param entryBytes total bytes of all entries up to the snapshot, which is the next payload
+    ///     address, see [PayloadStore]
+    /// @param machines the state machines' sections, see [StateMachineSet]
     record State(long timeMs, long entryBytes, ByteBuffer machines) {}
 
-    /// Writes the state as time (8 bytes), bytes of entries (8 bytes), sections, CRC32C of all of it (4 bytes); durable on return.
+    /// Writes the state file: timestamp (8 bytes), entry bytes (8 bytes), sections, and a CRC32C of
+    /// all that (4 bytes). Durable on return.
     ///
-    /// @param machines writes the sections, piece by piece
-    /// @return bytes of the sections
+    /// @param machines streams the sections
+    /// @return the size of the sections
     long writeState(
             OffsetAndEpoch id, long timeMs, long entryBytes, Consumer<SnapshotSink> machines)
             throws IOException {
-        // Noted in arrays, for lambdas.
+        // Arrays, so that the lambdas can update them.
         long[] end = new long[1];
         long[] synced = new long[1];
         write(
@@ -179,7 +182,8 @@ final class SnapshotStore {
         return position + length;
     }
 
-    /// A piece of a state could not be written: on its way through machines, whose own failures are others.
+    /// Carries a disk write failure through the state machines' code, distinct from their own
+    /// failures.
     private static final class StateWriteException extends UncheckedIOException {
         private static final long serialVersionUID = 1;
 
@@ -188,12 +192,12 @@ final class SnapshotStore {
         }
     }
 
-    /// The latest snapshot, whose log begins at `logStart`.
+    /// Returns the latest snapshot of a group whose log starts at `logStart`.
     ///
-    /// @throws IOException if it is missing, or its manifest is damaged
+    /// @throws IOException if it is missing or its manifest is corrupt
     OffsetAndEpoch latestFor(long logStart) throws IOException {
         if (ids.isEmpty() && logStart == 0 && !bootstrappedHere) {
-            // Nothing of the group has arrived yet.
+            // This replica has received nothing yet.
             return INITIAL;
         }
         if (ids.isEmpty() || ids.last().offset() < logStart) {
@@ -215,7 +219,8 @@ final class SnapshotStore {
         return id;
     }
 
-    /// The engine's checksum leaves out a batch's offset and epoch, which are known here.
+    /// Verifies a manifest. The engine's checksum omits a batch's offset and epoch, so they are
+    /// compared with the expected values.
     private boolean isManifestIntact(OffsetAndEpoch id) throws IOException {
         ByteBuffer bytes = read(name(id, MANIFEST));
         int left = bytes.remaining();
@@ -237,9 +242,9 @@ final class SnapshotStore {
         return offset > 0 && left == 0;
     }
 
-    /// The state of a snapshot; empty for the one that a node begins with.
+    /// Reads the state of a snapshot; empty for the initial snapshot.
     ///
-    /// @throws IOException if the file is missing or damaged: its group cannot be served
+    /// @throws IOException if the file is missing or corrupt, so that the group cannot be served
     State readState(OffsetAndEpoch id) throws IOException {
         String name = name(id, STATE);
         if (id.offset() == 0) {
@@ -277,14 +282,16 @@ final class SnapshotStore {
         return header.getLong(Long.BYTES);
     }
 
-    // --- files that a snapshot of another member names -------------------------------------------
+    // --- files received with another replica's snapshot
+    // -------------------------------------------
 
-    /// Opens what takes a copy of such a file.
+    /// Opens the local file that receives such a file.
     Disk.File openIncomingFile(String name) throws IOException {
         return disk.open(name + INCOMING, true);
     }
 
-    /// All of them are here, and nothing else: durable on return.
+    /// Marks the snapshot's files as completely received, and deletes other incoming files. Durable
+    /// on return.
     void onFilesReceived(OffsetAndEpoch id, Set<String> names) throws IOException {
         Set<String> filesDirectories = new TreeSet<>();
         names.forEach(name -> filesDirectories.add(name.substring(0, name.lastIndexOf('/'))));
@@ -308,7 +315,7 @@ final class SnapshotStore {
         write(name(id, FILES), file -> {});
     }
 
-    /// Bytes of the files in these folders, by name.
+    /// Returns the sizes of the files in these directories, by name.
     Map<String, Long> fileSizes(List<String> filesDirectories) throws IOException {
         Map<String, Long> sizes = new TreeMap<>();
         for (String filesDirectory : filesDirectories) {
@@ -322,7 +329,7 @@ final class SnapshotStore {
         return sizes;
     }
 
-    /// Opens one of them for somebody who names it.
+    /// Opens a file that another replica requests; it must be in one of the given directories.
     Disk.File openFile(String name, List<String> filesDirectories) throws IOException {
         int end = name.lastIndexOf('/');
         if (end < 0 || !filesDirectories.contains(name.substring(0, end))) {
@@ -331,7 +338,8 @@ final class SnapshotStore {
         return disk.open(name, false);
     }
 
-    /// Before the state of a snapshot is read: files that came for it get their names, others go.
+    /// Renames the files received for a snapshot into place, and deletes other incoming files. Call
+    /// before its state is read.
     void installFiles(OffsetAndEpoch id, List<String> filesDirectories) throws IOException {
         boolean received = disk.exists(name(id, FILES));
         for (String filesDirectory : filesDirectories) {
@@ -357,13 +365,13 @@ final class SnapshotStore {
         }
     }
 
-    /// The snapshot before this one, or this one if it is the oldest.
+    /// Returns the snapshot before the given one, or the given one if it is the oldest.
     OffsetAndEpoch previous(OffsetAndEpoch id) {
         OffsetAndEpoch earlier = ids.lower(id);
         return earlier == null ? id : earlier;
     }
 
-    /// Removes what is older than this one.
+    /// Deletes the snapshots older than the given one.
     void deleteBefore(OffsetAndEpoch id) throws IOException {
         for (OffsetAndEpoch older : ids.headSet(id)) {
             ids.remove(older);
@@ -373,7 +381,7 @@ final class SnapshotStore {
         }
     }
 
-    /// Fills a file that has no name yet.
+    /// Writes the content of a temporary file.
     private interface Content {
         void write(Disk.File file) throws IOException;
     }
@@ -385,7 +393,7 @@ final class SnapshotStore {
             content.write(file);
             file.sync();
         } catch (IOException | StateWriteException | OutOfMemoryError e) {
-            // On a full disk what was begun is in the way of others.
+            // On a full disk, the partial file takes space that other writes need.
             disk.delete(temporary);
             if (e instanceof StateWriteException writeFailure) {
                 throw writeFailure.getCause();
@@ -404,12 +412,12 @@ final class SnapshotStore {
         }
     }
 
-    /// Of a snapshot that this member takes itself: its state is written already.
+    /// Returns the manifest writer for a locally taken snapshot, whose state is already written.
     RawSnapshotWriter writer(OffsetAndEpoch id) {
         return new ManifestWriter(id);
     }
 
-    /// Of one that a leader sends.
+    /// Returns the writer for a snapshot that the leader sends.
     RawSnapshotWriter receiver(OffsetAndEpoch id) {
         String state = name(id, STATE);
         return new SnapshotTransfer.Receiver(
@@ -452,7 +460,7 @@ final class SnapshotStore {
         }
     }
 
-    /// A manifest is small: it is gathered in memory and written when it is frozen.
+    /// Buffers a manifest, which is small, and writes it when it is frozen.
     private final class ManifestWriter implements RawSnapshotWriter {
         private final OffsetAndEpoch id;
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();

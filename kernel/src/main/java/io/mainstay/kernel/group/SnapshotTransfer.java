@@ -16,14 +16,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/// A snapshot on its way from a leader to a member whose log ends before the leader's begins.
+/// Transfers a snapshot from the leader to a replica whose log ends before the leader's log starts.
 ///
-/// The engine sends bytes by position and knows nothing of the machines' state, which therefore travels behind the manifest:
+/// The engine sends bytes by position and does not know about the state machines' state, so the
+/// state is appended to the manifest:
 ///
 /// ```
 ///  0              4            4 + length
 ///  +--------------+------------+---------------------+
-///  | length       | manifest   | state of the machines, as it lies on the disk
+///  | length       | manifest   | the state file, as stored on disk
 ///  +--------------+------------+---------------------+
 /// ```
 final class SnapshotTransfer {
@@ -32,10 +33,11 @@ final class SnapshotTransfer {
 
     private SnapshotTransfer() {}
 
-    /// What the leader sends. Its records are the manifest's alone: the engine reads them at home, too.
+    /// The leader's side. Its `records()` are only the manifest's, because the local engine reads
+    /// them too.
     ///
-    /// @param state the file with the state; there is none of the snapshot that a group begins with
-    /// @param stateBytes of that file, 0 if there is none
+    /// @param state the name of the state file; a group's initial snapshot has none
+    /// @param stateBytes the size of that file, or 0 if there is none
     record Reader(
             OffsetAndEpoch snapshotId,
             ByteBuffer manifest,
@@ -86,13 +88,14 @@ final class SnapshotTransfer {
         }
     }
 
-    /// Where it becomes a snapshot of this member.
+    /// Installs a received snapshot on this replica.
     interface Installer {
-        /// The state is complete in `unfinished`, or there is none.
+        /// Called when the state, if there is one, is complete in the temporary file.
         void finish(ByteBuffer manifest, boolean hasState) throws IOException;
     }
 
-    /// What a member receives: the manifest is gathered, the state goes to a file at once. Driver thread only.
+    /// The receiver's side: buffers the manifest and streams the state to a file. Confined to the
+    /// driver thread.
     static final class Receiver implements RawSnapshotWriter {
         private final OffsetAndEpoch id;
         private final Disk disk;
@@ -103,7 +106,7 @@ final class SnapshotTransfer {
         private long bytes;
         private boolean frozen;
 
-        /// @param temporaryFile the file that takes the state
+        /// @param temporaryFile the file that receives the state
         Receiver(OffsetAndEpoch id, Disk disk, String temporaryFile, Installer installer) {
             this.id = id;
             this.disk = disk;
@@ -144,7 +147,7 @@ final class SnapshotTransfer {
             }
         }
 
-        /// Of the length and the manifest, as far as that is known.
+        /// Returns the size of the length field plus the manifest, as far as it is known yet.
         private long prefixBytes() {
             return prefix.size() < LENGTH_BYTES
                     ? LENGTH_BYTES

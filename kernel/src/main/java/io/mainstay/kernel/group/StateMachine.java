@@ -7,133 +7,147 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// What one state machine does with the commands that its raft group has agreed on.
+/// A replicated state machine, which applies the committed commands of its raft group.
 ///
-/// Deterministic: the same commands at the same offsets give the same state, replies and effects on every member.
-/// Time is the leader's, taken from the entry and monotonic per group; never read a clock, draw a random number, do I/O
-/// or iterate over an unordered collection. All methods are called by the group's apply thread only; while a fenced group is rebuilt, by the
-/// thread that does it instead. Never by two at once.
+/// It must be deterministic: the same commands at the same offsets give the same state, replies and
+/// effects on every replica. Time is the leader's, comes with the entry, and is monotonic per
+/// group. Never read a clock, draw a random number, do I/O or iterate over an unordered collection.
+/// The group's apply thread calls all methods, or the rebuild thread while a fenced group is
+/// rebuilt. Calls are never concurrent.
 ///
-/// @param <C> the command after decoding, a sealed type of the domain
-/// @param <R> the outcome that the proposer gets, a sealed type of the domain
+/// @param <C> the decoded command, a sealed type of the domain
+/// @param <R> the reply that the proposer gets, a sealed type of the domain
 public interface StateMachine<C, R> {
 
     MachineId id();
 
-    /// Decodes a command. `version` is the one that the proposer wrote. An exception fences the group: commands are
-    /// encoded by ourselves, so a command that cannot be read is damage or a broken assumption.
+    /// Decodes a command. `version` is the one that the proposer wrote. An exception fences the
+    /// group: Mainstay encodes all commands itself, so an unreadable one means corruption or a bug.
     C decode(int version, ByteBuffer command);
 
-    /// As above, for a machine that finds bytes of its commands again later.
+    /// Decodes a command for a state machine that reads payloads of its commands again later.
     ///
-    /// @param address of the first byte of `command`, see [PayloadStore]
+    /// @param address the address of the first byte of `command`, see [PayloadStore]
     default C decode(int version, ByteBuffer command, long address) {
         return decode(version, command);
     }
 
-    /// Decodes a command of [CommandBatcher#submitWithPayload]: its body stays in the journal, and
-    /// is read from [PayloadStore] by address and length. For groups of the kind
+    /// Decodes a command of [CommandBatcher#submitWithPayload]. Its payload stays in the journal,
+    /// and is read from the [PayloadStore] by address and length. Only for groups of the kind
     /// [GroupKind#QUEUES].
     default C decodeWithPayload(int version, ByteBuffer head, long payloadAddress, int payloadBytes) {
         throw new Check.InvariantViolation("state machine " + id() + " does not support large payloads");
     }
 
-    /// Whether a command takes no longer than its bytes suggest, whatever the state is, and so does [#publish] after it. Then the thread that other nodes wait for may apply it.
+    /// Whether applying the command and the following [#publish] take time proportional to its
+    /// size, regardless of the state. The driver thread, on which other nodes wait, may then apply
+    /// it.
     ///
-    /// @param command not decoded; its position stays
+    /// @param command the encoded command; its position must not change
     default boolean isCheapToApply(ByteBuffer command) {
         return false;
     }
 
-    /// Whether bytes of the command may be asked of [PayloadStore] later.
+    /// Whether bytes of the command may be read from the [PayloadStore] later.
     default boolean retainsPayload(C command) {
         return false;
     }
 
-    /// The lowest address that may still be asked of [PayloadStore]; `Long.MAX_VALUE` if none.
+    /// Returns the lowest address that may still be read from the [PayloadStore]; `Long.MAX_VALUE`
+    /// if none.
     default long payloadsNeededFrom() {
         return Long.MAX_VALUE;
     }
 
-    /// The lowest address that is worth its place in the heap; what lies below is read from the journal.
+    /// Returns the lowest address that is worth caching in the heap; lower ones are read from the
+    /// journal.
     ///
-    /// @param end behind the last entry that was applied
+    /// @param end the address after the last applied entry
     default long payloadsCachedFrom(long end) {
         return payloadsNeededFrom();
     }
 
-    /// Names each body that may still be asked of [PayloadStore] and begins at or above `from` and
-    /// below `to`; in any order, the same one more than once if several need it. A body has at
-    /// least one byte. What a machine with bodies does not name is lost.
+    /// Reports each live payload that starts at or above `from` and below `to`. A payload is live
+    /// if it may still be read from the [PayloadStore]. The order is free, and a shared payload may
+    /// be reported more than once. A payload has at least one byte. Payloads that are not reported
+    /// are lost.
     ///
-    /// A machine with [large bodies][#decodeWithPayload] also names those that begin below `from`
-    /// and [may reach][PayloadStore#mayReach] it.
+    /// A state machine with [large payloads][#decodeWithPayload] also reports those that start
+    /// below `from` and [may reach][PayloadStore#mayReach] it.
     default void forEachPayload(long from, long to, PayloadSink sink) {}
 
-    /// Bytes of all bodies that may still be asked of [PayloadStore], and [#PAYLOAD_OVERHEAD_BYTES]
-    /// for each; one that several need may be counted for each.
+    /// Returns the total bytes of all live payloads, plus [#PAYLOAD_OVERHEAD_BYTES] for each. A
+    /// shared payload may be counted once per reference.
     default long livePayloadBytes() {
         return 0;
     }
 
-    /// What a body takes beside its bytes where it was moved to: a bound.
+    /// Upper bound of the storage overhead of a relocated payload.
     int PAYLOAD_OVERHEAD_BYTES = 32;
 
     /// Applies one command.
     ///
-    /// @param offset the raft offset of the entry; several commands may share it, their order is the order of calls
+    /// @param offset the raft offset of the entry; several commands may share it, their order is
+    ///     the order of calls
     /// @param timeMs the leader's Unix time in milliseconds, never decreasing
     Applied<R> apply(long offset, long timeMs, C command);
 
-    /// Called after one or more entries were applied: publish immutable views now. `appliedOffset` is the last entry applied. During a rebuild
-    /// it is not called before the state is as far as it was shown before.
+    /// Publishes immutable views. Called after one or more entries were applied; `appliedOffset` is
+    /// the last of them. After a rebuild it is not called until the state has caught up with the
+    /// last published offset.
     void publish(long appliedOffset);
 
-    /// Writes the whole state; must give the same bytes for the same state on every member.
+    /// Writes the whole state. The same state must give the same bytes on every replica.
     void snapshot(SnapshotSink sink);
 
-    /// The state of this moment, for another thread to write while commands go on. `null`: only [#snapshot] writes it.
+    /// Returns an immutable copy of the current state, which another thread writes while commands
+    /// are applied. Returns `null` if only [#snapshot] is supported.
     default @Nullable FrozenState frozenState() {
         return null;
     }
 
-    /// Replaces the whole state, which may be half changed after an exception, by a section that [#snapshot] wrote. `publish` follows,
-    /// in a rebuild after entries that were applied before.
+    /// Replaces the whole state, which may be inconsistent after an exception, with a section that
+    /// [#snapshot] wrote. [#publish] follows; in a rebuild, only after the earlier entries are
+    /// reapplied.
     void restore(int version, ByteBuffer section);
 
-    /// Where files lie that a snapshot names, if there are any: a folder of the data directory that is this machine's alone. What a snapshot names does not change as long as no
-    /// later one is durable, and has no other meaning on any member: who takes the snapshot over gets copies of the same names.
+    /// Returns the directory with the files that snapshots refer to, or `null` if there are none.
+    /// It is a subdirectory of the data directory that only this state machine uses. A referenced
+    /// file must not change until a later snapshot is durable. Its name must mean the same on every
+    /// replica, because a replica that installs the snapshot gets copies under the same names.
     default @Nullable String filesDirectory() {
         return null;
     }
 
-    /// What [#snapshot] wrote last is durable, and no older snapshot is used again. Called once for each, some time after it.
+    /// Called when the last [#snapshot] is durable and older ones will not be used again. Called
+    /// once per snapshot, some time after it.
     default void onSnapshotDurable() {}
 
-    /// The newest version of a snapshot that this machine reads.
+    /// Returns the highest snapshot version that this state machine can read.
     int snapshotVersion();
 
-    /// The version of what [#snapshot] writes at this moment: the oldest that has room for the state, so that nodes of an earlier release read it while nothing new is used.
+    /// Returns the version that [#snapshot] currently writes: the lowest that can represent the
+    /// state. Nodes of an earlier release can then read it as long as no new feature is used.
     default int writtenVersion() {
         return snapshotVersion();
     }
 
-    /// A digest of the whole state, equal on every member at the same offset.
+    /// Returns a digest of the whole state, equal on every replica at the same offset.
     long digest();
 
-    /// Takes the place of one body.
+    /// Receives the address and length of a payload.
     interface PayloadSink {
         void accept(long address, int bytes);
     }
 
-    /// A state that does not change any more.
+    /// An immutable copy of a state.
     interface FrozenState {
 
         /// Writes the same bytes each time. Any thread.
         void snapshot(SnapshotSink sink);
     }
 
-    /// Takes the bytes of a snapshot section in order.
+    /// Receives the bytes of a snapshot section in order.
     interface SnapshotSink {
         void write(ByteBuffer bytes);
     }

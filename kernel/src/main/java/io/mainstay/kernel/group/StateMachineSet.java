@@ -15,17 +15,20 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
 
-/// The state machines of one group, by number. Apply thread only.
+/// The state machines of one raft group, by machine number. Dispatches commands to them and
+/// combines their snapshots. Confined to the apply thread.
 ///
-/// Snapshot: for each machine in order of number: machine (1), version (1), length (4), section.
+/// A snapshot has, for each state machine in number order: machine (1), version (1), length (4),
+/// section.
 final class StateMachineSet {
 
     private final TreeMap<Integer, StateMachine<?, ?>> byNumber = new TreeMap<>();
 
-    /// What they hold before the first entry: where a rebuild begins that finds no snapshot.
+    /// The snapshot of the state before the first entry. A rebuild that finds no snapshot starts
+    /// from it.
     private final ByteBuffer initialState;
 
-    /// Whether what is for other machines is passed over.
+    /// Whether commands and sections of other state machines are skipped.
     private final boolean ignoreOthers;
 
     /// See [RaftGroups#limitFormatLevel].
@@ -44,15 +47,15 @@ final class StateMachineSet {
         initialState = serialize(this::snapshot);
     }
 
-    /// Some machines of a group, which are to hold what it holds, beside it.
+    /// Creates a set that reads only the given state machines' part of a group's snapshot and log.
     static StateMachineSet subset(List<StateMachine<?, ?>> machines) {
         return new StateMachineSet(machines, true);
     }
 
-    /// Applies all commands of an entry; their replies go to `replies`, their effects to `effects`. Returns whether one of them holds a
-    /// body.
+    /// Applies all commands of an entry, and collects their replies and effects. Returns whether a
+    /// state machine retains a payload of the entry.
     ///
-    /// @param address of the entry's first byte
+    /// @param address the address of the entry's first byte
     boolean apply(
             long offset,
             long address,
@@ -92,13 +95,13 @@ final class StateMachineSet {
         return retainsPayload;
     }
 
-    /// The machine that a command at that offset names.
+    /// Returns the state machine that a command at that offset addresses.
     StateMachine<?, ?> machine(int number, long offset) {
         return Check.present(
                 byNumber.get(number), "the entry at offset %d has a command for unknown state machine %d", offset, number);
     }
 
-    /// See [StateMachine#isCheapToApply], of all commands of an entry.
+    /// Whether all commands of an entry are [cheap][StateMachine#isCheapToApply].
     boolean isCheapToApply(ByteBuffer entry) {
         if (LogEntryCodec.isLarge(entry)) {
             return false;
@@ -115,7 +118,8 @@ final class StateMachineSet {
         return true;
     }
 
-    /// An entry is applied as a whole or not at all: a later command must not be the first to say that it cannot be read.
+    /// Checks the format level of all commands before any is applied, because an entry is applied
+    /// atomically.
     private static void requireSupported(ByteBuffer entry, int count) {
         int at = entry.position();
         for (int i = 0; i < count; i++) {
@@ -140,7 +144,7 @@ final class StateMachineSet {
         return machine.retainsPayload(command);
     }
 
-    /// The lowest address of a body that any machine still needs.
+    /// Returns the lowest payload address that any state machine still needs.
     long payloadsNeededFrom() {
         long lowest = Long.MAX_VALUE;
         for (StateMachine<?, ?> machine : byNumber.values()) {
@@ -149,7 +153,7 @@ final class StateMachineSet {
         return lowest;
     }
 
-    /// See [StateMachine#payloadsCachedFrom], of any machine.
+    /// Returns the minimum of [StateMachine#payloadsCachedFrom] over all state machines.
     long payloadsCachedFrom(long end) {
         long lowest = Long.MAX_VALUE;
         for (StateMachine<?, ?> machine : byNumber.values()) {
@@ -158,8 +162,7 @@ final class StateMachineSet {
         return lowest;
     }
 
-    /// See [StateMachine#forEachPayload(long, long, BodySink)], of all machines; the next one
-    /// likewise.
+    /// Calls [StateMachine#forEachPayload(long, long, PayloadSink)] on all state machines.
     void forEachPayload(long from, long to, StateMachine.PayloadSink sink) {
         byNumber.values().forEach(machine -> machine.forEachPayload(from, to, sink));
     }
@@ -172,7 +175,7 @@ final class StateMachineSet {
         return bytes;
     }
 
-    /// See [StateMachine#filesDirectory()], of all machines that have one.
+    /// Returns the [StateMachine#filesDirectory()] of each state machine that has one.
     List<String> filesDirectories() {
         List<String> directories = new ArrayList<>();
         for (StateMachine<?, ?> machine : byNumber.values()) {
@@ -188,7 +191,8 @@ final class StateMachineSet {
         byNumber.values().forEach(machine -> machine.publish(appliedOffset));
     }
 
-    /// Writes the snapshot in pieces: a large state is never gathered in the heap. Each machine is asked twice, since its length stands in front.
+    /// Streams the snapshot, so that a large state is never buffered in the heap. Each state
+    /// machine is serialized twice, because its length precedes its section.
     void snapshot(StateMachine.SnapshotSink sink) {
         enabledMachines()
                 .forEach(
@@ -200,12 +204,12 @@ final class StateMachineSet {
                                         sink));
     }
 
-    /// Has no more written than nodes know that read up to that level.
+    /// Limits snapshots to the state machines that exist at the given format level.
     void limitFormatLevel(IntSupplier supported) {
         level = supported;
     }
 
-    /// The machines that all nodes know; others have no state yet.
+    /// Returns the state machines that all nodes support; the others have no state yet.
     private List<StateMachine<?, ?>> enabledMachines() {
         int supported = level.getAsInt();
         return byNumber.values().stream().filter(machine -> machine.id().since() <= supported).toList();
@@ -214,7 +218,7 @@ final class StateMachineSet {
     private static void writeSection(
             StateMachine<?, ?> machine, int version, FrozenState state, StateMachine.SnapshotSink sink) {
         int number = machine.id().number();
-        // Noted in an array, for lambdas.
+        // An array, so that the lambdas can update it.
         long[] length = {0};
         state.snapshot(bytes -> length[0] += bytes.remaining());
         sink.write(
@@ -231,7 +235,8 @@ final class StateMachineSet {
         Check.that(length[0] == 0, "state machine %d wrote two different snapshots of the same state", number);
     }
 
-    /// All states of this moment; `null` if no machine hands its own over. What the others write is gathered now.
+    /// Captures the current state of all state machines, or returns `null` if none supports
+    /// [StateMachine#frozenState]. Those that do not support it are serialized now.
     @Nullable FrozenState frozenState() {
         Map<StateMachine<?, ?>, @Nullable FrozenState> all = new LinkedHashMap<>();
         List<StateMachine<?, ?>> enabled = enabledMachines();
@@ -271,7 +276,8 @@ final class StateMachineSet {
         byNumber.values().forEach(StateMachine::onSnapshotDurable);
     }
 
-    /// Replaces the state of each machine once; one that the snapshot does not know begins anew.
+    /// Restores each state machine exactly once. One without a section in the snapshot is reset to
+    /// its initial state.
     void restore(ByteBuffer snapshot) {
         TreeMap<Integer, Section> sections = sections(initialState);
         sections.putAll(sections(snapshot));
@@ -289,7 +295,7 @@ final class StateMachineSet {
                 });
     }
 
-    /// Versions of sections are their machine's own, and only rise.
+    /// Checks a section's version. Each state machine has its own versions, which only increase.
     private static void requireSupported(int machine, int version, int supported) {
         if (version > supported) {
             throw new NewerFormatException(
@@ -313,7 +319,7 @@ final class StateMachineSet {
 
     private record Section(int version, ByteBuffer bytes) {}
 
-    /// One digest for each machine, in order of number.
+    /// Returns one digest per state machine, in number order.
     List<Long> digests() {
         List<Long> digests = new ArrayList<>();
         byNumber.values().forEach(machine -> digests.add(machine.digest()));

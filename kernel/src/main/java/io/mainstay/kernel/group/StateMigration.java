@@ -2,11 +2,11 @@ package io.mainstay.kernel.group;
 
 import java.util.List;
 
-/// The state of one machine on its way from the groups where an earlier release kept it into those where it lives now. Used once, when a data directory
-/// of that release is opened.
+/// Migrates a state machine's state from the raft groups that held it in an earlier release to its
+/// current groups. Used once, when a data directory of that release is opened.
 public interface StateMigration {
 
-    /// Nothing is moved.
+    /// Migrates nothing.
     StateMigration NONE =
             new StateMigration() {
                 @Override
@@ -20,10 +20,11 @@ public interface StateMigration {
                 }
             };
 
-    /// Machines without state, one for each that the group had: they are given what its log holds. Empty if nothing of the group is moved.
+    /// Returns empty state machines into which the old group's snapshot and log are replayed.
+    /// Returns none if the group has nothing to migrate.
     List<StateMachine<?, ?>> sources(GroupInfo group);
 
-    /// Machines with the state that the new group begins with. Asked after the last [#sources] was
-    /// given its state.
+    /// Returns state machines with the initial state of a new group. Called after all [#sources]
+    /// were replayed.
     List<StateMachine<?, ?>> targets(GroupInfo group);
 }

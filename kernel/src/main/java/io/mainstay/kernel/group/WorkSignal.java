@@ -14,22 +14,23 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/// Wakes one thread that has nothing to do; a wake-up that comes before the wait is not lost. Stops
-/// it without an interrupt, which would close the files that it works on.
+/// Signals an idle owner thread that it has work. A signal that comes before the wait is not lost.
+/// Stops the thread without an interrupt, which would close its file channels.
 ///
-/// The thread's work is done in turns, one at a time. Another thread may [mark][#markPending] that
-/// there is some and then do it [itself][#tryRunInline] while this one rests, which saves both the
-/// switch. A thread that works in turns of its own may do so always: it is a
-/// [guest][#registerInlineWorker].
+/// The work runs in iterations, one at a time under a lock. Another thread may [mark][#markPending]
+/// work as pending and then [run it inline][#tryRunInline] while the owner is idle, which saves a
+/// context switch. An event loop may [register][#registerInlineWorker] as an *inline worker* to do
+/// so always.
 final class WorkSignal {
 
     /// There is no work.
     private static final int IDLE = 0;
 
-    /// There is work, and a guest does it at the end of its turn. Whoever is in a hurry wakes the thread all the same.
+    /// There is work, and an inline worker will do it at the end of its iteration. Other callers
+    /// may still wake the owner thread.
     private static final int CLAIMED = 1;
 
-    /// There is work, and the thread was woken, or whoever said so does it.
+    /// There is work, and either the owner thread was woken or the signaling thread does it.
     private static final int SIGNALED = 2;
 
     private final AtomicInteger state = new AtomicInteger(IDLE);
@@ -38,17 +39,18 @@ final class WorkSignal {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile @Nullable Thread thread;
 
-    /// The thread waits, or is about to. Otherwise it looks at [#state] before it does, and a wake-up would only send it through one turn more.
+    /// Whether the owner thread is waiting or about to. Otherwise it checks [#state] before it
+    /// waits, and an unpark would only cause a spare iteration.
     private volatile boolean waiting;
 
     private volatile boolean stopping;
     private BooleanSupplier inlineAllowed = () -> false;
     private Runnable inlineWork = () -> {};
 
-    /// Where the thread waits, if it has frames to carry meanwhile.
+    /// The poller in which the owner thread waits, if it also does network I/O.
     private volatile @Nullable IoPoller poller;
 
-    /// Does the thread's work in turns of its own.
+    /// An event loop that runs the owner thread's work at the end of its own iterations.
     private final class InlineWorker implements Runnable {
         private final Executor afterIteration;
         private boolean scheduled;
@@ -58,7 +60,7 @@ final class WorkSignal {
             this.afterIteration = afterIteration;
         }
 
-        /// There is work; false if the thread must be woken for it.
+        /// Claims the new work; returns false if the owner thread must be woken for it.
         boolean tryClaim() {
             if (state.get() == SIGNALED) {
                 return true;
@@ -118,32 +120,33 @@ final class WorkSignal {
         }
     }
 
-    /// Lets guests in; before anybody else knows this object.
+    /// Enables inline workers. Call before this object is shared with other threads.
     ///
-    /// @param allowed whether they may do the thread's work at present
-    /// @param work what they do
+    /// @param allowed whether they may currently run the work
+    /// @param work the work that they run
     void allowInlineWork(BooleanSupplier allowed, Runnable work) {
         inlineAllowed = allowed;
         inlineWork = work;
     }
 
-    /// The calling thread does this thread's work from now on at the end of each of its own turns
-    /// in which it would have woken it.
+    /// Registers the calling thread as an inline worker. From now on, instead of waking the owner
+    /// thread, it runs the work at the end of its own iteration.
     ///
-    /// @param afterIteration runs a task on the calling thread, after its present turn
+    /// @param afterIteration runs a task on the calling thread, after its current iteration
     void registerInlineWorker(Executor afterIteration) {
         if (inlineWorkers.get() == null) {
             inlineWorkers.set(new InlineWorker(afterIteration));
         }
     }
 
-    /// The calling guest has another turn after so long, in place of one that it wanted before; false if it has no timers.
+    /// Schedules another run on the calling inline worker, replacing its earlier timer. Returns
+    /// false if it does not support timers.
     boolean scheduleInlineTimer(long nanos) {
         InlineWorker worker = inlineWorkers.get();
         return worker != null && worker.scheduleTimer(nanos);
     }
 
-    /// The reverse of [#scheduleInlineTimer].
+    /// Cancels the timer of [#scheduleInlineTimer].
     void cancelInlineTimer() {
         InlineWorker worker = inlineWorkers.get();
         if (worker != null) {
@@ -151,12 +154,12 @@ final class WorkSignal {
         }
     }
 
-    /// The thread waits there; before it begins.
+    /// Sets the poller in which the owner thread waits. Call before the thread starts.
     void setPoller(IoPoller ioPoller) {
         poller = ioPoller;
     }
 
-    /// The thread's own first call.
+    /// Registers the owner thread, which calls this first.
     void onThreadStarted() {
         thread = Thread.currentThread();
     }
@@ -168,20 +171,20 @@ final class WorkSignal {
         }
     }
 
-    /// Wakes the thread itself, whoever calls.
+    /// Wakes the owner thread, even if the caller is an inline worker.
     void wakeThread() {
         if (state.getAndSet(SIGNALED) != SIGNALED) {
             unparkIfWaiting();
         }
     }
 
-    /// There is work; whoever says so does it [here][#tryRunInline] or [sees to it][#wakeIfPending]
-    /// that the thread does.
+    /// Marks work as pending without a wake-up. The caller must then call [#tryRunInline] or
+    /// [#wakeIfPending].
     void markPending() {
         state.set(SIGNALED);
     }
 
-    /// Wakes the thread if there is work for it.
+    /// Wakes the owner thread if work is pending.
     void wakeIfPending() {
         if (state.get() != IDLE) {
             state.set(SIGNALED);
@@ -204,7 +207,8 @@ final class WorkSignal {
         }
     }
 
-    /// Does the work on the calling thread, if there is any; false if the thread is at it.
+    /// Runs pending work, if any, on the calling thread. Returns false if another thread is running
+    /// an iteration.
     boolean tryRunInline(Runnable work) {
         if (!workLock.tryLock()) {
             return false;
@@ -219,7 +223,7 @@ final class WorkSignal {
         }
     }
 
-    /// Runs something short on the calling thread while nobody works.
+    /// Runs a short task on the calling thread, between iterations.
     void runExclusively(Runnable task) {
         workLock.lock();
         try {
@@ -229,7 +233,7 @@ final class WorkSignal {
         }
     }
 
-    /// Does the work on the thread itself.
+    /// Runs one iteration on the owner thread.
     long runIteration(LongSupplier work) {
         workLock.lock();
         try {
@@ -239,7 +243,7 @@ final class WorkSignal {
         }
     }
 
-    /// Waits until woken, at most `nanos`. What a guest has promised is left to it.
+    /// Waits for a signal, at most `nanos`. Work that an inline worker has claimed is left to it.
     void await(long nanos) {
         waiting = true;
         long max = state.get() == SIGNALED ? 0 : nanos;
@@ -253,7 +257,7 @@ final class WorkSignal {
         state.set(IDLE);
     }
 
-    /// True if it was woken since the last call.
+    /// Clears the signal and returns whether it was set.
     boolean consumeSignal() {
         return state.getAndSet(IDLE) != IDLE;
     }
@@ -262,14 +266,14 @@ final class WorkSignal {
         return stopping;
     }
 
-    /// The thread's own last call.
+    /// Reports that the owner thread has stopped. That thread calls this last.
     void onThreadStopped() {
         stopped.countDown();
     }
 
-    /// Asks the thread to end and waits for it.
+    /// Asks the owner thread to stop and waits for it.
     ///
-    /// @return false if it did not within ten seconds
+    /// @return false if it did not stop within ten seconds
     boolean stop() {
         stopping = true;
         state.set(SIGNALED);

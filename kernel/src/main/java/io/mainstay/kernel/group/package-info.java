@@ -1,7 +1,8 @@
-/// Raft groups: the one way in which state changes.
+/// The API of raft groups. All replicated state changes through a raft group.
 ///
-/// A domain gives the node's groups its [StateMachine]s, proposes commands through a [RaftGroup] and reads the views
-/// that its machines publish. Only this package sees a class of `org.apache.kafka.raft`. Start with [RaftGroup].
+/// A domain registers its [StateMachine]s with the node's groups, proposes commands through a
+/// [RaftGroup] and reads the views that its state machines publish. The raft engine
+/// (`org.apache.kafka.raft`) is hidden from domains. Start with [RaftGroup].
 @NullMarked
 package io.mainstay.kernel.group;
 

@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 
-/// Reads the records of some groups, or of all, in one segment below a position that is synced, while the journal goes on. One use.
+/// Reads the records of selected raft groups from one segment, up to a synced position, while
+/// appends continue. Single use.
 final class GroupRecordScan {
 
     private final Segment segment;
@@ -15,7 +16,7 @@ final class GroupRecordScan {
     private final long to;
     private boolean reachedSegmentEnd;
 
-    /// @param filter of records that belong to groups
+    /// @param filter selects among the records that belong to raft groups
     GroupRecordScan(Segment segment, int segmentBytes, Predicate<Header> filter, long to) {
         this.segment = segment;
         this.segmentBytes = segmentBytes;
@@ -27,7 +28,7 @@ final class GroupRecordScan {
         return SegmentedJournal.isGroupRecord(header.type()) && filter.test(header);
     }
 
-    /// Returns the position of the first record that cannot be read although it was durable, or -1 if there is none.
+    /// Returns the position of the first durable record that is unreadable, or -1 if there is none.
     long run(Journal.ReplayHandler replay) throws IOException {
         long base = segment.sequence() * segmentBytes;
         if (base + Segment.FILE_HEADER_BYTES >= to) {
@@ -55,7 +56,8 @@ final class GroupRecordScan {
                                         return !reachedSegmentEnd && base + endInSegment < to;
                                     }
 
-                                    /// Damage of another group's record is its own.
+                                    /// Corruption in another group's record does not affect this
+                                    /// scan.
                                     @Override
                                     public boolean onCorruptRecord(
                                             Header header, int endInSegment, ByteBuffer payload) {

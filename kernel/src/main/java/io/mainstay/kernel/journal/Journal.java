@@ -5,17 +5,21 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// All groups' log, votes and truncations, in the order in which they happened on this node.
+/// The write-ahead log of a node: the log entries, votes and truncations of all its raft groups, in
+/// the order in which they happened.
 ///
-/// A *position* is a byte in the endless sequence of all segments; it only grows. One thread (the group driver) appends;
-/// another calls [#sync()] while appends go on; any thread reads. Layout of segments and records, what is durable when, and how
-/// damage is told from a torn tail, stand at the implementation.
+/// A *position* is a byte index into the concatenation of all segments; it only grows. One thread,
+/// the raft driver, appends. Another calls [#sync()] concurrently. Any thread may read.
+///
+/// [SegmentedJournal] describes the layout, the durability rules, and how corruption is
+/// distinguished from a torn tail.
 public interface Journal extends AutoCloseable {
 
-    /// Appends one record and returns the position behind it: it is durable when [#synced()] is at least that. The payload is
-    /// consumed before return. Driver thread only.
+    /// Appends one record and returns its end position. The record is durable once [#synced()]
+    /// reaches that position. The payload is consumed before return. Driver thread only.
     ///
-    /// @throws JournalFullException if the record would go into the reserve and `fromReserve` is false; nothing was written
+    /// @throws JournalFullException if the record would use the disk reserve and `fromReserve` is
+    ///     false; nothing was written
     /// @throws JournalFailedException if a write or sync has failed in this process
     long append(
             RecordType type,
@@ -26,89 +30,96 @@ public interface Journal extends AutoCloseable {
             ByteBuffer payload,
             boolean fromReserve);
 
-    /// The position behind the last appended record.
+    /// Returns the end position of the last appended record.
     long end();
 
-    /// Everything below is durable.
+    /// Returns the position below which everything is durable.
     long synced();
 
-    /// Makes everything flushed before the call durable and returns [#synced()]. Called by the sync thread only; a failure closes the
-    /// journal for writing for the life of the process.
+    /// Makes everything flushed before the call durable and returns [#synced()]. Sync thread only.
+    /// After a failure the journal rejects writes until the process restarts.
     long sync() throws IOException;
 
-    /// From now on files for later records are made ready by [#preallocate], on a thread of its
-    /// own, and not by [#sync], whose callers would wait for them.
+    /// Moves segment preallocation from [#sync], whose callers would wait for it, to [#preallocate]
+    /// on a separate thread.
     ///
-    /// @param onDue called by the thread that syncs when it is time for [#preallocate]
+    /// @param onDue called on the sync thread when [#preallocate] should run
     void enableAsyncPreallocation(Runnable onDue);
 
-    /// Makes a part of the next file ready if it is time. One thread, beside appends and syncs; it has ended when the journal is closed.
+    /// Preallocates part of the next segment file if that is due. Called by one thread,
+    /// concurrently with appends and syncs. That thread must have stopped before the journal is
+    /// closed.
     void preallocate();
 
-    /// Hands everything appended to the operating system, so that the next [#sync()] covers it. Driver thread only.
+    /// Writes all appended records to the operating system, so that the next [#sync()] covers them.
+    /// Driver thread only.
     void flush();
 
-    /// Reads the whole payload of the record that ends at `recordEnd` (what [#append] returned)
-    /// into `target`, whose remaining bytes are the payload's size. The record must have been
-    /// flushed and not released. Any thread.
+    /// Reads the whole payload of the record that ends at `recordEnd` (the result of [#append])
+    /// into `target`, whose remaining size must equal the payload's. The record must be flushed and
+    /// not released. Callable on any thread.
     ///
-    /// @throws CorruptJournalException if the bytes are not what was written: never serves them
+    /// @throws CorruptJournalException if the record is corrupt; corrupt bytes are never served
     void read(long recordEnd, ByteBuffer target) throws IOException;
 
-    /// A part of a record's payload. Any thread.
+    /// Returns a range of a record's payload. Callable on any thread.
     ///
-    /// @param payloadBytes of the whole record, which ends at `recordEnd`
-    /// @param from the first byte of the payload that is wanted
-    /// @return null if the record is gone, or this journal reads whole ones only
+    /// @param payloadBytes the payload size of the whole record, which ends at `recordEnd`
+    /// @param from the start of the range within the payload
+    /// @return null if the record's segment was recycled, or if this journal reads only whole
+    ///     records
     default @Nullable UncheckedRange payloadRange(long recordEnd, int payloadBytes, int from, int bytes) {
         return null;
     }
 
-    /// Says that `group` needs nothing before `position` any more; segments that no group needs are recycled.
+    /// Declares that `group` no longer needs anything before `position`. Segments that no group
+    /// needs are recycled.
     void release(int group, long position);
 
-    /// Calls `replay` for each intact record in order, from the oldest segment kept. Once, before
-    /// the first append.
+    /// Calls `replay` for each intact record in order, from the oldest retained segment. Called
+    /// once, before the first append.
     ///
-    /// @throws CorruptJournalException if there is damage below the highest synced mark, with file,
-    ///     position and range
+    /// @throws CorruptJournalException if there is corruption below the highest sync mark; the
+    ///     message gives file, position and range
     void replay(ReplayHandler replay) throws IOException;
 
-    /// Where a replay of `group` alone has to begin: it needs nothing that lies before. Driver thread only.
+    /// Returns the position at which a replay of `group` alone must start. Driver thread only.
     long firstNeededPosition(int group);
 
-    /// Calls `replay` for each record of `group` in order from the segment of `from` on, below
-    /// `to`, which is synced; appends and syncs go on beside it. The group releases nothing
-    /// meanwhile. Any thread.
+    /// Calls `replay` for each record of `group` in order, from the segment that contains `from` up
+    /// to the synced position `to`. Appends and syncs continue concurrently, but the group must not
+    /// release anything meanwhile. Callable on any thread.
     ///
-    /// @throws CorruptJournalException if something below `to` cannot be read, with file, position
-    ///     and range
+    /// @throws CorruptJournalException if a record below `to` is unreadable; the message gives
+    ///     file, position and range
     void replay(int group, long from, long to, ReplayHandler replay) throws IOException;
 
-    /// Calls `replay` for each record of all groups in order from the oldest segment on, below
-    /// `to`, which is synced; appends and syncs go on beside it. The segments are
-    /// [kept][#retainSegments] meanwhile. Any thread.
+    /// Calls `replay` for each record of all groups in order, from the oldest segment up to the
+    /// synced position `to`. Appends and syncs continue concurrently, and the segments must be
+    /// [retained][#retainSegments] meanwhile. Callable on any thread.
     ///
-    /// @throws CorruptJournalException if something below `to` cannot be read, with file, position
-    ///     and range
+    /// @throws CorruptJournalException if a record below `to` is unreadable; the message gives
+    ///     file, position and range
     void replay(long to, ReplayHandler replay) throws IOException;
 
-    /// Whether segments stay although no group needs them: they are read. Driver thread only.
+    /// Suspends or resumes the recycling of released segments, for as long as they are being read.
+    /// Driver thread only.
     void retainSegments(boolean retain);
 
     /// Writes the clean-stop mark, syncs and closes.
     @Override
     void close() throws IOException;
 
-    /// A failed write or sync: no record is taken any more.
+    /// Whether a write or sync has failed. The journal then rejects all records.
     boolean hasFailed();
 
-    /// The disk watermark is reached: only records that may use the reserve are taken.
+    /// Whether free disk space is below the watermark. The journal then accepts only records that
+    /// may use the reserve.
     boolean isFull();
 
     JournalStats stats();
 
-    /// Sees each record at a start. `payload` is valid during the call only.
+    /// Receives each record during a replay. `payload` is valid only during the call.
     interface ReplayHandler {
         void onRecord(
                 RecordType type,
@@ -119,8 +130,9 @@ public interface Journal extends AutoCloseable {
                 long recordEnd,
                 ByteBuffer payload);
 
-        /// Sees a record whose header is intact and whose payload, which was durable, is not what was written. Returns true if nothing of it is needed to
-        /// go on: then the record is passed over, and reading it fails later. Otherwise the journal is refused.
+        /// Receives a durable record with an intact header and a corrupt payload. Returns true if
+        /// recovery does not need the record: it is then skipped, and later reads of it fail.
+        /// Otherwise the replay fails.
         default boolean onCorruptRecord(
                 RecordType type,
                 int group,
@@ -133,7 +145,7 @@ public interface Journal extends AutoCloseable {
         }
     }
 
-    /// The disk watermark is reached; try again when space is free.
+    /// Free disk space is below the watermark. Retry once space has been freed.
     final class JournalFullException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -142,7 +154,7 @@ public interface Journal extends AutoCloseable {
         }
     }
 
-    /// The journal takes no records until the process is started again.
+    /// The journal rejects all records until the process restarts.
     final class JournalFailedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -151,7 +163,7 @@ public interface Journal extends AutoCloseable {
         }
     }
 
-    /// Bytes below the synced mark are not what was written.
+    /// Data below the sync mark is corrupt or missing.
     final class CorruptJournalException extends IOException {
         private static final long serialVersionUID = 1L;
 

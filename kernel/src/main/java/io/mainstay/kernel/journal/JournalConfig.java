@@ -2,9 +2,10 @@ package io.mainstay.kernel.journal;
 
 import io.mainstay.common.Check;
 
-/// @param segmentBytes size of one segment file, 64 KiB to 1 GiB, a multiple of 4 KiB. A journal keeps the size that it was made with: later the
-///     default stands for that one, and another value is refused
-/// @param watermarkBytes free disk space below which only records that free space are taken
+/// @param segmentBytes the size of one segment file: 64 KiB to 1 GiB, a multiple of 4 KiB. An
+///     existing journal keeps its size: the default then means that size, and any other value is
+///     rejected
+/// @param watermarkBytes the free disk space below which only records that free space are accepted
 public record JournalConfig(int segmentBytes, long watermarkBytes) {
 
     public static final JournalConfig DEFAULT = new JournalConfig(64 << 20, 256L << 20);

@@ -6,18 +6,18 @@ import io.mainstay.platform.Disk;
 import java.io.IOException;
 import java.util.TreeMap;
 
-/// Finds the segments of a data directory and checks that they are a sequence without holes.
+/// Finds the segments of a data directory and checks that their sequence has no gaps.
 ///
-/// A segment's block is durable before the file bears a segment's name, so a block that cannot be
-/// read is damage, never a torn write. The file [#INITIALIZED_MARKER] tells a journal that lost all
-/// its segments from one that never had any.
+/// A segment's header is durable before the file gets a segment name, so an unreadable header means
+/// corruption, never a torn write. The file [#INITIALIZED_MARKER] distinguishes a journal that lost
+/// all its segments from a new one.
 final class JournalFiles {
 
     static final String INITIALIZED_MARKER = Segment.DIRECTORY + "/begun";
 
     private JournalFiles() {}
 
-    /// Names of the files that bear a segment's name, by sequence.
+    /// Returns the names of the segment files, by sequence number.
     static TreeMap<Long, String> segmentNames(Disk disk) throws IOException {
         TreeMap<Long, String> names = new TreeMap<>();
         for (String name : disk.list(Segment.DIRECTORY)) {
@@ -29,7 +29,8 @@ final class JournalFiles {
         return names;
     }
 
-    /// The size that the first readable block names, all segments have one; 0 if there is none.
+    /// Returns the segment size from the first readable header, or 0 if there is none. All segments
+    /// have the same size.
     static int segmentBytes(Disk disk) throws IOException {
         for (String name : segmentNames(disk).values()) {
             try (Disk.File file = disk.open(name, false)) {
@@ -42,9 +43,10 @@ final class JournalFiles {
         return 0;
     }
 
-    /// The size of the segments that are there, or the configured one where there are none. A directory goes on with its own size whatever the usual one is.
+    /// Returns the size of the existing segments, or the configured size if there are none. A data
+    /// directory keeps its size even if the default changes.
     ///
-    /// @throws IOException if another one than these two is configured
+    /// @throws IOException if the configured size is neither the existing size nor the default
     static int segmentBytes(Disk disk, JournalConfig config) throws IOException {
         int existing = segmentBytes(disk);
         if (existing == 0 || existing == config.segmentBytes()) {
@@ -134,8 +136,8 @@ final class JournalFiles {
                         + " bytes");
     }
 
-    /// A segment has its whole size, durably, before it bears its name: a shorter one was cut by somebody, and what it held behind the cut,
-    /// marks too, is not known.
+    /// A segment's full size is durable before it gets its name. A shorter file was therefore
+    /// truncated externally, and the lost part may have held records and sync marks.
     private static void checkSize(Disk disk, String name, Segment.FileHeader header, long size)
             throws CorruptJournalException {
         if (size != header.totalBytes()) {

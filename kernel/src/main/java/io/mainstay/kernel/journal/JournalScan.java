@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 
-/// Walks all segments in order and tells damage from a torn tail.
+/// Scans all segments in order at startup, and distinguishes corruption from a torn tail.
 final class JournalScan {
 
     private static final Logger LOG = LoggerFactory.getLogger(JournalScan.class);
@@ -24,7 +24,8 @@ final class JournalScan {
     private long highestMark = -1;
     private long oldestNeeded = 1;
 
-    /// The highest mark behind the first bad record, -1 if nobody looked or there is none.
+    /// The highest sync mark after the first bad record; -1 if there is none or it has not been
+    /// searched for yet.
     private long highestMarkInTail = -1;
 
     private boolean reachedSegmentEnd;
@@ -36,10 +37,10 @@ final class JournalScan {
         this.segments = segments;
     }
 
-    /// Gives each intact record to `visitor` and returns the position behind the last one.
+    /// Passes each intact record to `visitor` and returns the end position of the last one.
     ///
-    /// @throws CorruptJournalException if a bad record lies below a position that a mark calls
-    ///     synced
+    /// @throws CorruptJournalException if a bad record is below a position that a sync mark
+    ///     declares durable
     long run(Visitor visitor) throws IOException {
         long position = 0;
         for (Segment segment : segments.values()) {
@@ -84,7 +85,7 @@ final class JournalScan {
             return !reachedSegmentEnd;
         }
 
-        /// What no mark calls synced is a torn tail and never passed over.
+        /// A record that no sync mark covers is a torn tail and is never skipped.
         @Override
         public boolean onCorruptRecord(Header header, int endInSegment, ByteBuffer payload)
                 throws IOException {
@@ -110,7 +111,7 @@ final class JournalScan {
         oldestNeeded = Math.max(oldestNeeded, header.oldestSegment());
     }
 
-    /// Looks behind the first bad record for a mark that says it was synced.
+    /// Fails if a sync mark after the first bad record shows that this record was durable.
     private void failIfCorrupt(Segment segment, int scanEnd) throws IOException {
         long position = segment.sequence() * segmentBytes + scanEnd;
         long highest = highestMarkAfter(segment, scanEnd);
@@ -131,15 +132,18 @@ final class JournalScan {
         return Math.max(highestMark, highestMarkInTail);
     }
 
-    /// The position below which everything was durable, by the highest mark among the intact records; -1 if there is none.
+    /// Returns the durable position according to the highest sync mark among the intact records; -1
+    /// if there is none.
     long durableBelow() {
         return highestMark;
     }
 
-    /// Zeroes what stands behind `tailStart`, so that it can never be taken for records again, and
-    /// drops later segments, the last one first: a power cut in between leaves no hole. Returns the
-    /// bytes that were not zero; a file that had an earlier use may have some of that, so they
-    /// count only if the node was not stopped in order.
+    /// Zeroes the bytes after `tailStart`, so that they can never be mistaken for records, and
+    /// deletes the later segments. It deletes the last one first, so that a power failure leaves no
+    /// gap.
+    ///
+    /// Returns the number of non-zero bytes, or 0 after a clean stop, since a recycled file may
+    /// contain stale bytes.
     long truncateTail(long tailStart) throws IOException {
         long bytes = 0;
         long sequence = tailStart / segmentBytes;
@@ -160,8 +164,9 @@ final class JournalScan {
         return cleanStop ? 0 : bytes;
     }
 
-    /// One byte stays until the zeros behind it are durable: if their sync fails, the next start is shown zeros that the disk does not have, and knows by
-    /// that byte that all of them are to be written again.
+    /// Leaves one non-zero byte until the zeros after it are durable. If their sync fails, the next
+    /// startup reads zeros from the page cache that the disk does not have. That byte then shows
+    /// that all of them must be rewritten.
     private long zero(Segment segment, int from) throws IOException {
         long dirty = new SegmentScan(segment, segmentBytes).countNonZeroBytes(from, segmentBytes);
         if (dirty > 0) {

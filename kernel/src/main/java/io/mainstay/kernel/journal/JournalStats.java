@@ -1,12 +1,15 @@
 package io.mainstay.kernel.journal;
 
-/// Figures of a journal for people; a moment that may be old when read.
+/// A snapshot of the journal's stats, which may be stale when it is read.
 ///
-/// @param end position behind the last record, `synced` position below which everything is durable
-/// @param segments files in use, `spareSegments` files ready to be used
-/// @param segmentBytes size of one file
-/// @param syncs fdatasyncs of this process, `syncNanos` spent in them
-/// @param bytesCutAtStart bytes of the tail that were cut because no sync covered them
+/// @param end the end position of the last record
+/// @param synced the position below which everything is durable
+/// @param segments the number of files in use
+/// @param spareSegments the number of preallocated files
+/// @param segmentBytes the size of one file
+/// @param syncs the number of fdatasync calls in this process
+/// @param syncNanos the time spent in those calls
+/// @param bytesCutAtStart the bytes of unsynced tail that were truncated at startup
 public record JournalStats(
         long end,
         long synced,

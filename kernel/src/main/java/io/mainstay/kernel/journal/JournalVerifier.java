@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Reads the whole journal of a data directory, changes nothing, and goes on behind each damage.
+/// Verifies the whole journal of a data directory without changing it, and continues past any
+/// corruption.
 ///
-/// For a node that is stopped; beside a running one it sees a moment of the tail. One use, one thread.
+/// Intended for a stopped node. On a running node it sees a momentary state of the tail. Single
+/// use, on one thread.
 public final class JournalVerifier {
 
     private final Disk disk;
@@ -37,9 +39,10 @@ public final class JournalVerifier {
         return new JournalVerifier(disk).run();
     }
 
-    /// Refuses what a start would refuse, without reading the journal.
+    /// Checks the configured segment size as a startup would, without reading the records.
     ///
-    /// @throws IOException if `config` names another size of segments than the directory was made with
+    /// @throws IOException if `config` has a different segment size than the directory was created
+    ///     with
     public static void checkSize(Disk disk, JournalConfig config) throws IOException {
         JournalFiles.segmentBytes(disk, config);
     }
@@ -136,7 +139,7 @@ public final class JournalVerifier {
             if (scanEnd > from && lastType == RecordType.SEGMENT_END) {
                 return;
             }
-            // A header may be intact while its payload is not: look behind it.
+            // The header may be intact although its payload is not, so search after it.
             at = scan.nextHeader(scanEnd + RecordFormat.ALIGNMENT);
             int to = at < 0 ? segmentBytes : at;
             gaps.add(

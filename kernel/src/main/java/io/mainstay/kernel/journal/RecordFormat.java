@@ -3,7 +3,7 @@ package io.mainstay.kernel.journal;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// Bytes of a record.
+/// The binary layout of a journal record.
 ///
 /// ```
 ///  0       4           8          16     17      20      24           32           40      44             48           52     56
@@ -11,9 +11,9 @@ import java.util.zip.CRC32C;
 ///  | magic | headerCrc | sequence | type | zeros | group | baseOffset | lastOffset | epoch | payloadBytes | payloadCrc | zero | payload
 ///  +-------+-----------+----------+------+-------+-------+------------+------------+-------+--------------+------------+------+---------
 /// ```
-/// Big-endian; a record starts at a multiple of eight. `headerCrc` is CRC32C over the segment's salt, the record's place in the segment
-/// and bytes 8 to 56: a record of the segment's earlier life, a copy in another place, or one that a client smuggled into a payload
-/// is never taken for a record.
+/// Big-endian; a record starts at a multiple of eight. `headerCrc` is the CRC32C of the segment's
+/// salt, the record's position in the segment, and bytes 8 to 56. This rules out a stale record in
+/// a recycled file, a copy at another position, and a forged record in a client's payload.
 final class RecordFormat {
 
     /// "MSJ1": changes with the format.
@@ -22,12 +22,12 @@ final class RecordFormat {
     static final int HEADER_BYTES = 56;
     static final int ALIGNMENT = 8;
 
-    /// No segment is larger.
+    /// The max segment size, which also bounds a payload.
     private static final int MAX_PAYLOAD_BYTES = 1 << 30;
 
     private RecordFormat() {}
 
-    /// Bytes that a record with such a payload takes.
+    /// Returns the size of a record with this payload size, including header and padding.
     static int recordBytes(int payloadBytes) {
         return HEADER_BYTES + ((payloadBytes + ALIGNMENT - 1) & -ALIGNMENT);
     }
@@ -42,8 +42,8 @@ final class RecordFormat {
         target.putInt(at + 4, headerCrc(target.slice(at, HEADER_BYTES), salt, positionInSegment));
     }
 
-    /// The header at the buffer's position, or `null` if there is none of this segment's life and
-    /// `positionInSegment`. Does not move the position.
+    /// Returns the header at the buffer's position, or `null` if there is no valid one for this
+    /// salt, sequence and `positionInSegment`. Does not advance the buffer.
     static @org.jspecify.annotations.Nullable Header readHeader(
             ByteBuffer source, long salt, long sequence, int positionInSegment) {
         int at = source.position();
@@ -100,7 +100,8 @@ final class RecordFormat {
             int payloadBytes,
             int payloadCrc) {
 
-        /// The position below which everything was durable before this record was written, or -1 if it does not say.
+        /// Returns the position below which everything was durable when this record was written, or
+        /// -1 if the record is not a mark.
         long durableBelow() {
             return switch (type) {
                 case SYNC_MARK, CLEAN_STOP -> baseOffset;
@@ -115,7 +116,8 @@ final class RecordFormat {
             };
         }
 
-        /// The oldest segment that was needed when this record was written, or -1 if it does not say.
+        /// Returns the oldest segment that was needed when this record was written, or -1 if the
+        /// record is not a mark.
         long oldestSegment() {
             return durableBelow() < 0 ? -1 : lastOffset;
         }

@@ -2,27 +2,30 @@ package io.mainstay.kernel.journal;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a journal record says. Numbers are on disk and are never used again.
+/// The type of a journal record. The numbers are stored on disk and are never reused.
 public enum RecordType {
-    /// One batch of a group's log, as the engine built it.
+    /// One batch of a raft group's log, as the raft engine built it.
     BATCH(1),
-    /// The group's log ends at `baseOffset` from here on: all later offsets are void.
+    /// Truncates the group's log to end at `baseOffset`.
     TRUNCATE(2),
-    /// The group's log starts at `baseOffset` (epoch in `epoch`): everything below is in a durable snapshot.
+    /// Moves the start of the group's log to (`baseOffset`, `epoch`). A durable snapshot covers
+    /// everything before.
     START_AT(3),
-    /// The group's log is empty and starts at the snapshot (`baseOffset`, `epoch`).
+    /// Empties the group's log, which restarts at the snapshot (`baseOffset`, `epoch`).
     RESET_TO_SNAPSHOT(4),
-    /// The group's vote, term and leader; payload is the group package's own.
+    /// The group's vote, term and leader. The `group` package defines the payload.
     ELECTION_STATE(5),
-    /// Written by the journal itself in front of a commit block: the position that was synced before (`baseOffset`) and
-    /// the oldest segment that is still needed (`lastOffset`).
+    /// Written by the journal at the start of each commit block. Carries the synced position
+    /// (`baseOffset`) and the oldest segment that is still needed (`lastOffset`).
     SYNC_MARK(6),
-    /// Written by the journal itself as the last record of an orderly stop, with the fields of a mark.
+    /// Written by the journal as the last record of a clean stop, with the same fields as a sync
+    /// mark.
     CLEAN_STOP(7),
-    /// Written by the journal itself: the rest of this segment is not used; the next one was made durable before.
+    /// Written by the journal to close a segment, whose remainder is unused. The next segment is
+    /// already durable.
     SEGMENT_END(8),
-    /// Bodies of the group that were moved out of older records: what is needed of the addresses from `baseOffset` up to (without) `lastOffset`; payload is
-    /// the group package's own.
+    /// Payloads of the group that were relocated from older records: the live ones with addresses
+    /// from `baseOffset` to `lastOffset`, exclusive. The `group` package defines the encoding.
     BODIES(9);
 
     private final int number;

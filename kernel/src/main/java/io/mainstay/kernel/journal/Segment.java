@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// One file of the journal: a block that names it, then records.
+/// One file of the journal: a file header, then records.
 ///
 /// ```
 ///  0       8         12           16         24     32    36              64
@@ -16,7 +16,8 @@ import java.util.zip.CRC32C;
 ///  | magic | version | totalBytes | sequence | salt | crc | zeros         | records
 ///  +-------+---------+------------+----------+------+-----+----- ... -----+--------
 /// ```
-/// Zero-filled once; a file that is not needed any more gets a new name, sequence and salt, so an fdatasync of it writes no metadata.
+/// A file is zero-filled once and then recycled with a new name, sequence and salt, so that an
+/// fdatasync writes no metadata.
 record Segment(String name, Disk.File file, long sequence, long salt) {
 
     static final String DIRECTORY = "journal";
@@ -34,7 +35,7 @@ record Segment(String name, Disk.File file, long sequence, long salt) {
         return DIRECTORY + "/" + String.format("%016d", sequence) + SUFFIX;
     }
 
-    /// Writes the block that starts a new life of `file`.
+    /// Writes the file header that turns `file` into a new segment.
     static Segment initialize(String name, Disk.File file, long sequence, long salt, int totalBytes)
             throws IOException {
         ByteBuffer header = ByteBuffer.allocate(FILE_HEADER_BYTES);
@@ -45,7 +46,7 @@ record Segment(String name, Disk.File file, long sequence, long salt) {
         return new Segment(name, file, sequence, salt);
     }
 
-    /// Reads the block, or returns `null` if it is not whole.
+    /// Reads the file header, or returns `null` if it is incomplete or corrupt.
     static @Nullable FileHeader readFileHeader(Disk.File file) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(FILE_HEADER_BYTES);
         if (file.read(header, 0) < FILE_HEADER_BYTES

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
-/// Bytes of a segment.
+/// A range of bytes in a segment.
 ///
-/// @param segments those that the journal has, by their sequence
-/// @param at in the segment's file
+/// @param segments the journal's live segments, by sequence number
+/// @param at the position in the segment file
 record SegmentRange(Map<Long, Segment> segments, Segment segment, long at, int bytes)
         implements UncheckedRange {
 
@@ -19,7 +19,7 @@ record SegmentRange(Map<Long, Segment> segments, Segment segment, long at, int b
     @Override
     public boolean copyTo(ByteBuffer target) {
         try {
-            // Its file may have begun another life meanwhile.
+            // The file may have been recycled during the read.
             return segment.file().read(target, at) == bytes
                     && segments.containsKey(segment.sequence());
         } catch (IOException reportedByCheckedRead) {

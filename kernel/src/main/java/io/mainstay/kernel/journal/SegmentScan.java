@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Reads the records of one segment in order, and finds records behind a bad one.
+/// Reads the records of one segment in order, and finds the records that follow a bad one.
 final class SegmentScan {
 
     private static final int WINDOW_BYTES = 1 << 20;
@@ -23,7 +23,8 @@ final class SegmentScan {
         this.window = ByteBuffer.allocate(Math.min(WINDOW_BYTES, segmentBytes)).flip();
     }
 
-    /// Gives each intact record from the place `from` on to `visitor`; returns the place behind the last one.
+    /// Passes each intact record at or after `from` to `visitor`. Returns the end of the last one
+    /// within the segment.
     int scanRecords(int from, Visitor visitor) throws IOException {
         int at = from;
         while (true) {
@@ -61,7 +62,7 @@ final class SegmentScan {
         return true;
     }
 
-    /// The highest position that an intact header at or behind `from` says was durable, or -1.
+    /// Returns the highest durable position declared by an intact header at or after `from`, or -1.
     long highestMark(int from) throws IOException {
         long highest = -1;
         int at = nextHeader(from);
@@ -75,7 +76,7 @@ final class SegmentScan {
         return highest;
     }
 
-    /// The place of the first intact header at or behind `from`, or -1.
+    /// Returns the position in the segment of the first intact header at or after `from`, or -1.
     int nextHeader(int from) throws IOException {
         for (int at = from; load(at, RecordFormat.HEADER_BYTES); at += RecordFormat.ALIGNMENT) {
             if (window.getInt(at - windowAt) == RecordFormat.MAGIC && headerAt(at) != null) {
@@ -85,7 +86,7 @@ final class SegmentScan {
         return -1;
     }
 
-    /// How many bytes from `from` up to `to` are not zero.
+    /// Counts the non-zero bytes from `from` to `to`, exclusive.
     long countNonZeroBytes(int from, int to) throws IOException {
         long dirty = 0;
         int at = from;
@@ -111,7 +112,8 @@ final class SegmentScan {
                 : null;
     }
 
-    /// Brings `count` bytes at `at` into the window; false if the segment or its file ends before.
+    /// Loads `count` bytes at `at` into the window. Returns false if the segment or its file is too
+    /// short.
     private boolean load(int at, int count) throws IOException {
         if ((long) at + count > segmentBytes) {
             return false;
@@ -128,12 +130,14 @@ final class SegmentScan {
         return at + count <= windowAt + window.limit();
     }
 
-    /// Sees one intact record; returns false to stop behind it. `payload` is valid during the call only.
+    /// Receives one intact record, and returns false to stop after it. `payload` is valid only
+    /// during the call.
     @FunctionalInterface
     interface Visitor {
         boolean onRecord(Header header, int endInSegment, ByteBuffer payload);
 
-        /// Sees a record whose header is intact and whose payload is not; returns whether it is passed over. If not, it ends what can be read.
+        /// Receives a record with an intact header and a corrupt payload. Returns true to skip it,
+        /// or false to end the scan.
         default boolean onCorruptRecord(Header header, int endInSegment, ByteBuffer payload)
                 throws IOException {
             return false;

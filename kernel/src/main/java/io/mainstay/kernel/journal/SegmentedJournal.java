@@ -17,34 +17,38 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
-/// The journal as segment files of one size.
+/// Implements the journal with segment files of a fixed size.
 ///
-/// Position `p` lies in segment `p / segmentBytes` at `p % segmentBytes`. A record never spans
-/// segments: [RecordType#SEGMENT_END] closes one that has no room. Each commit block (what is
-/// appended between two flushes) opens with a [RecordType#SYNC_MARK] that carries the position
-/// synced before it. At a start the highest mark found separates *damage* (a bad record below it:
-/// refused, with file and position) from the *tail* (a bad record above it: cut; nobody was told
-/// that it is durable). What is intact above it is written again, see [UnsyncedTailRewriter].
+/// Position `p` is in segment `p / segmentBytes` at `p % segmentBytes`. A record never spans
+/// segments: [RecordType#SEGMENT_END] closes a segment that has no room. Each commit block (the
+/// records appended between two flushes) starts with a [RecordType#SYNC_MARK] that carries the
+/// synced position.
 ///
-/// Invariants, each kept by an order of writes that [SpareSegmentPool], [#roll] and [#recycle]
-/// state:
-/// - a file that bears a segment's name has an intact block;
-/// - a segment is closed only after its successor is durable, so a closed last segment means a
-///   missing file;
-/// - a segment goes only after a mark that does without it is durable, so a missing oldest segment
-///   shows too.
+/// At startup, the highest mark separates *corruption* from a *torn tail*. A bad record below the
+/// mark fails the startup with its file and position. A bad record above it is truncated, since it
+/// was never acknowledged as durable. Intact records above the mark are rewritten, see
+/// [UnsyncedTailRewriter].
 ///
-/// Appended records are staged and written once per flush. A failed write or sync closes the
-/// journal for the life of the process: the kernel may have dropped the dirty pages, so trying
-/// again proves nothing. The next start writes them again.
+/// Invariants, each ensured by a write order documented in [SpareSegmentPool], [#roll] and
+/// [#recycle]:
+/// - a file with a segment name has an intact file header;
+/// - a segment is closed only after its successor is durable, so a closed last segment means that a
+///   file is missing;
+/// - a segment is recycled only after a mark that no longer needs it is durable, so a missing
+///   oldest segment is detected too.
+///
+/// Appended records are staged and written once per flush. After a failed write or sync, the
+/// journal rejects writes until the process restarts: the kernel may have dropped the dirty pages,
+/// so a successful retry proves nothing. The next startup rewrites them.
 public final class SegmentedJournal implements Journal {
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentedJournal.class);
 
-    /// Room for any batch of a leader; a larger record, which only a peer's answer may bring, gets a buffer of its own.
+    /// Large enough for any batch of a leader. A larger record can only come from a peer's
+    /// response, and gets its own buffer.
     private static final int STAGING_BYTES = 8 << 20;
 
-    /// What the operating system keeps of a file in memory at once.
+    /// The page size of the operating system's page cache.
     private static final int PAGE_BYTES = 4096;
 
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
@@ -66,7 +70,7 @@ public final class SegmentedJournal implements Journal {
     private boolean retained;
     private long stagedAt;
 
-    /// Pages below were written whole since the start.
+    /// All pages below this position have been written in full since startup.
     private long pagesWrittenBelow;
 
     private long oldestNeededSegment = 1;
@@ -81,7 +85,7 @@ public final class SegmentedJournal implements Journal {
     private volatile long syncNanos;
     private long truncatedAtStart;
 
-    /// Tells whoever prepares files that it is time; null: the thread that syncs does it.
+    /// Wakes the preallocation thread. If null, the sync thread preallocates.
     private volatile @Nullable Runnable onPreallocationDue;
 
     private final AtomicBoolean preallocationRequested = new AtomicBoolean();
@@ -94,11 +98,10 @@ public final class SegmentedJournal implements Journal {
                 new SpareSegmentPool(disk, platform.clock(), segmentBytes, config.watermarkBytes());
     }
 
-    /// Opens the journal of a data directory, or makes it. [#replay] must follow.
+    /// Opens or creates the journal of a data directory. The caller must call [#replay] next.
     ///
-    /// @throws CorruptJournalException if a segment is missing or cannot be read
-    /// @throws IOException also if the configuration wants segments of another size than the
-    ///     directory has
+    /// @throws CorruptJournalException if a segment is missing or unreadable
+    /// @throws IOException also if the configured segment size differs from the directory's
     public static SegmentedJournal open(JournalConfig config, Platform platform)
             throws IOException {
         int segmentBytes = JournalFiles.segmentBytes(platform.disk(), config);
@@ -287,12 +290,13 @@ public final class SegmentedJournal implements Journal {
         }
     }
 
-    /// A record of `bytes` and the one that closes the segment have room in it.
+    /// Whether the current segment has room for a record of `bytes` and the closing record.
     private boolean fits(int bytes) {
         return end % segmentBytes + bytes + RecordFormat.HEADER_BYTES <= segmentBytes;
     }
 
-    /// Closes the segment. Its successor is durable before, so that a closed segment without one is known for damage.
+    /// Closes the segment after making its successor durable, so that a closed segment without a
+    /// successor indicates corruption.
     private void roll() throws IOException {
         long sequence = end / segmentBytes;
         long next = startSegment(sequence + 1);
@@ -376,7 +380,8 @@ public final class SegmentedJournal implements Journal {
         written = end;
     }
 
-    /// Zeros up to the end of the last page. A file that served before is not in memory any more: who writes a part of a page waits until the disk has read the rest.
+    /// Pads the records with zeros to the end of the last page. A recycled file is no longer in the
+    /// page cache, so a partial page write would wait for the disk to read the rest.
     private void padToPage(ByteBuffer records) {
         long endPosition = stagedAt + records.position();
         if (endPosition > pagesWrittenBelow) {
@@ -449,8 +454,8 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public void preallocate() {
-        // Surplus files go while nobody writes, too: the next load would meet the work that they
-        // are.
+        // Shrink surplus files while the journal is idle too, so that this work does not delay the
+        // next burst of writes.
         if (preallocationRequested.getAndSet(false) || spares.hasSurplus()) {
             spares.preallocate();
         }
@@ -524,7 +529,7 @@ public final class SegmentedJournal implements Journal {
         retained = keep;
     }
 
-    /// Recycles what the last durable mark does without.
+    /// Recycles the segments that the last durable sync mark no longer needs.
     private void recycle() throws IOException {
         while (!retained && declaredAt <= synced && segments.firstKey() < declaredOldestSegment) {
             spares.recycle(segments.pollFirstEntry().getValue());
@@ -584,7 +589,8 @@ public final class SegmentedJournal implements Journal {
         return new JournalFailedException("could not " + operation + " the journal", cause);
     }
 
-    /// Ends in order: everything is synced and a mark says so. A failed journal only closes its files.
+    /// Syncs everything, writes the clean-stop mark and closes the files. A failed journal only
+    /// closes its files.
     @Override
     public void close() throws IOException {
         try {

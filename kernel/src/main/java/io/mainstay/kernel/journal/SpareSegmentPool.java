@@ -14,16 +14,16 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Files that wait to become segments: the one that is needed next, and the reserve for when the
-/// disk is full.
+/// Preallocates the files that become segments: the next one, and a reserve for when the disk is
+/// full.
 ///
-/// They are filled with zeros, as a sync of what was written before writes no metadata: small ones
-/// are a third quicker then. While syncs are large that is not worth writing everything twice, and
-/// files only take their space ([Disk.File#reserve]); they are filled later if syncs are small by
-/// then.
+/// Files are zero-filled, because syncing an overwrite writes no metadata, which makes small syncs
+/// a third faster. While syncs are large, that gain is not worth writing everything twice, and
+/// files only allocate their space ([Disk.File#reserve]). They are filled later if syncs become
+/// small.
 ///
-/// [#onJournalGrowth] belongs to the thread that syncs; [#preallocate] fills a spare a step at a
-/// time, on any thread. All else belongs to the driver.
+/// [#onJournalGrowth] runs on the sync thread. [#preallocate] fills a spare one step at a time, on
+/// any thread. Everything else is confined to the driver thread.
 final class SpareSegmentPool {
 
     private static final Logger LOG = LoggerFactory.getLogger(SpareSegmentPool.class);
@@ -31,31 +31,36 @@ final class SpareSegmentPool {
     /// The next segment and the reserve.
     private static final int MIN_SPARES = 2;
 
-    /// Released segments that are kept: a busy journal lives on them and fills no file with zeros any more.
+    /// The max number of released segments kept for reuse. A busy journal runs on these and
+    /// zero-fills no new files.
     private static final int MAX_RECYCLED = 6;
 
-    /// What is written at a time; small, so that it stays in the processor's cache.
+    /// The buffer for one write, small enough to stay in the CPU cache.
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(128 << 10).asReadOnlyBuffer();
 
-    /// Of one sync, as a rule: from there on files are not filled.
+    /// The average sync size from which files are no longer zero-filled.
     private static final long LARGE_SYNC_BYTES = 64L << 10;
 
-    /// How many syncs make the rule.
+    /// The number of syncs in the moving average.
     private static final int SYNC_AVERAGE_WINDOW = 16;
 
-    /// So much of a surplus file is given back to the disk at a time: where a file system tells its device of each, others would wait for a whole file.
+    /// The bytes truncated from a surplus file per step. On a file system that sends discards to
+    /// its device, freeing a whole file at once would stall other I/O.
     private static final long SHRINK_BYTES = 8L << 20;
 
-    /// A sync of the journal beside a step waits for some of it, and one on the same thread for all: a millisecond or two on a quick disk.
+    /// The bytes filled per step. A concurrent journal sync waits for part of a step, and one on
+    /// the same thread for all of it: one or two milliseconds on a fast disk.
     private static final long STEP_BYTES = 1L << 20;
 
-    /// Whoever prepares is so far behind that the journal may come to its end before: syncs wait for it then.
+    /// The backlog at which the journal could run out of preallocated space. Syncs then wait for
+    /// preallocation.
     private static final long MAX_BACKLOG_BYTES = 8L << 20;
 
-    /// While the journal grows slowly a step follows the one before after so long.
+    /// The interval between steps while the journal grows slowly.
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /// While no spare is made the journal takes no space: who does is seen after this time.
+    /// The interval of the free-space check. It detects space used by others while no spare is
+    /// being created.
     private static final long DISK_CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Disk disk;
@@ -64,21 +69,21 @@ final class SpareSegmentPool {
     private final long watermarkBytes;
     private final Deque<Spare> ready = new ArrayDeque<>();
 
-    /// Released segments beyond those that are kept. Guarded by this object, as `ready`.
+    /// Released segments in excess of [#MAX_RECYCLED]. Guarded by `this`, like `ready`.
     private final Deque<Spare> surplus = new ArrayDeque<>();
 
     private long nameCounter;
 
-    /// Of the latest syncs, on average. Written by the thread that syncs.
+    /// The moving average of the sync size. Written by the sync thread.
     private volatile long averageSyncBytes;
 
-    /// Held by the one who fills.
+    /// Held during a preallocation step.
     private final Object stepLock = new Object();
 
     private volatile @Nullable Spare filling;
     private int filled;
 
-    /// Bytes that are to be filled for what the journal grew.
+    /// The bytes still to fill in order to keep up with the journal's growth.
     private final AtomicLong backlogBytes = new AtomicLong();
 
     private volatile long lastFillNanos;
@@ -94,7 +99,7 @@ final class SpareSegmentPool {
         this.watermarkBytes = watermarkBytes;
     }
 
-    /// Takes over the spares of an earlier process; one that it had not filled to its end goes.
+    /// Adopts the spare files of an earlier process, and deletes incomplete ones.
     synchronized void adoptExisting() throws IOException {
         for (String name : disk.list(Segment.DIRECTORY)) {
             if (name.startsWith(Segment.SPARE_PREFIX)) {
@@ -110,7 +115,8 @@ final class SpareSegmentPool {
         }
     }
 
-    /// The watermark is reached. Looks again if it was, so that writes come back as soon as space does.
+    /// Whether free space is below the watermark. Rechecks while it is, so that writes resume as
+    /// soon as space is freed.
     boolean isFull() {
         if (full) {
             try {
@@ -140,13 +146,13 @@ final class SpareSegmentPool {
         return ready.size();
     }
 
-    /// A segment can be begun: there is a spare, or room to make one.
+    /// Whether there is a spare file, or enough space to create one.
     boolean canStartSegment() throws IOException {
         return count() > 0 || disk.usableBytes() >= segmentBytes;
     }
 
-    /// Whether there is something to [prepare][#preallocate], now that the journal has
-    /// `appendedBytes` more: spares are filled twice as fast as it grows.
+    /// Records that the journal grew by `appendedBytes`, and returns whether [#preallocate] has
+    /// work. Spares are filled at twice the journal's growth rate.
     boolean onJournalGrowth(long appendedBytes) {
         averageSyncBytes += (appendedBytes - averageSyncBytes) / SYNC_AVERAGE_WINDOW;
         if (needsPreallocation()) {
@@ -166,7 +172,8 @@ final class SpareSegmentPool {
         return averageSyncBytes >= LARGE_SYNC_BYTES;
     }
 
-    /// There is a spare to be filled after all, and another one for the journal to go on with.
+    /// Whether a spare that was only allocated should now be filled, and another one is ready for
+    /// the journal meanwhile.
     private synchronized boolean hasUnfilledSpare() {
         return !syncsAreLarge() && ready.size() > 1 && !ready.getLast().filled();
     }
@@ -175,12 +182,13 @@ final class SpareSegmentPool {
         return needsPreallocation() && (backlogBytes.get() >= STEP_BYTES || now - lastFillNanos >= STEP_NANOS);
     }
 
-    /// Whether too much is to be filled: then the journal must not grow further before it is.
+    /// Whether the backlog is so large that the journal must wait for preallocation.
     boolean isBehind() {
         return backlogBytes.get() >= MAX_BACKLOG_BYTES;
     }
 
-    /// Looks at the watermark and fills the next spare a step further if one is due. A spare that cannot be made is no failure of the journal.
+    /// Checks the watermark, and fills the next spare by one step if that is due. Failing to create
+    /// a spare does not fail the journal.
     void preallocate() {
         synchronized (stepLock) {
             preallocateStep();
@@ -209,9 +217,9 @@ final class SpareSegmentPool {
         return !surplus.isEmpty();
     }
 
-    /// Takes `bytes` off the oldest surplus file; one that is empty goes.
+    /// Truncates the oldest surplus file by `bytes`, and deletes it once it is empty.
     ///
-    /// @return whether there was one
+    /// @return whether there was a surplus file
     private boolean shrinkSurplus(long bytes) throws IOException {
         Spare spare;
         synchronized (this) {
@@ -257,14 +265,14 @@ final class SpareSegmentPool {
         }
         if (filled == segmentBytes) {
             synchronized (this) {
-                // Before those that are to be filled.
+                // Filled spares go before unfilled ones.
                 ready.addFirst(spare);
             }
             filling = null;
         }
     }
 
-    /// A file to be filled, or one that has its space and stays as it is.
+    /// Returns a file to fill, or an allocated file that stays unfilled.
     private Spare nextToFill() throws IOException {
         synchronized (this) {
             if (hasUnfilledSpare()) {
@@ -291,7 +299,7 @@ final class SpareSegmentPool {
         return spare;
     }
 
-    /// Begins a segment: its block and then its name are durable on return.
+    /// Turns a spare into a segment. Its header, and then its name, are durable on return.
     Segment startSegment(long sequence, long salt) throws IOException {
         Spare spare;
         synchronized (this) {
@@ -306,7 +314,8 @@ final class SpareSegmentPool {
             segment = Segment.initialize(name, spare.file(), sequence, salt, segmentBytes);
             spare.file().sync();
         } catch (IOException e) {
-            // Its size and zeros may be in memory only, and no later sync would tell.
+            // Its size and zeros may exist only in the page cache, and no later sync would report
+            // that.
             spare.discard(disk);
             throw e;
         }
@@ -315,8 +324,8 @@ final class SpareSegmentPool {
         return segment;
     }
 
-    /// Takes back the oldest segment. Durable on return: segments go in order, so no power cut can leave a hole, and the file's next
-    /// life never shows under its old name.
+    /// Recycles the oldest segment. The rename is durable on return. Segments are thus removed in
+    /// order: a power failure leaves no gap, and new content never appears under the old name.
     void recycle(Segment segment) throws IOException {
         String name = nextName();
         disk.rename(segment.name(), name);
@@ -360,7 +369,7 @@ final class SpareSegmentPool {
         return name;
     }
 
-    /// Closes the files. After the last append and sync, when nobody prepares any more.
+    /// Closes the files. Called after the last append and sync, once preallocation has stopped.
     synchronized void close() throws IOException {
         for (Spare spare : ready) {
             spare.file().close();
@@ -374,7 +383,7 @@ final class SpareSegmentPool {
         }
     }
 
-    /// @param filled every byte of it was written once, or will be before it is ready
+    /// @param filled whether every byte has been written once, or will be before the file is ready
     private record Spare(String name, Disk.File file, boolean filled) {
 
         void discard(Disk disk) throws IOException {

@@ -2,14 +2,16 @@ package io.mainstay.kernel.journal;
 
 import java.nio.ByteBuffer;
 
-/// Bytes in a record of the journal that are read without what lies around them, and so without the journal's checksum: for those that have one of their own. Any thread.
+/// A range of a journal record that is read alone, without verifying the record's checksum.
+/// Intended for data that has its own checksum. Thread-safe.
 public interface UncheckedRange {
 
-    /// Whether [#copyTo] would not wait for the disk at this moment; false if that is not known.
+    /// Whether [#copyTo] would currently be served from the page cache; false if unknown.
     boolean isInMemory();
 
-    /// Copies them into `target`, of which exactly as many remain. May block.
+    /// Copies the range into `target`, whose remaining size must equal the range's. May block.
     ///
-    /// @return false if their record is gone or cannot be read: `target` holds anything then
+    /// @return false if the record was recycled or is unreadable; the content of `target` is then
+    ///     undefined
     boolean copyTo(ByteBuffer target);
 }

@@ -7,11 +7,13 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 
-/// The records that a start finds above the highest sync mark. They are written once more before anything follows them.
+/// Rewrites the records that startup finds above the highest sync mark, before anything is appended
+/// after them.
 ///
-/// After a failed sync Linux takes the pages for clean that it could not write. Whoever reads them gets what was written, from memory, and the next sync has
-/// nothing to do and succeeds, until the machine starts anew: then the disk has something else there, below records that were confirmed since. What
-/// is written again is written to the disk again.
+/// After a failed sync, Linux marks the unwritten pages as clean. Reads return the data from the
+/// page cache, and the next sync succeeds without writing it. After a reboot the disk then has
+/// different data there, below records that have since been acknowledged. Rewriting the records
+/// marks their pages dirty again.
 final class UnsyncedTailRewriter {
 
     private static final int CHUNK_BYTES = 1 << 20;
@@ -20,17 +22,18 @@ final class UnsyncedTailRewriter {
     private final int segmentBytes;
     private final long end;
 
-    /// @param end the position behind the last intact record
+    /// @param end the end position of the last intact record
     UnsyncedTailRewriter(NavigableMap<Long, Segment> segments, int segmentBytes, long end) {
         this.segments = segments;
         this.segmentBytes = segmentBytes;
         this.end = end;
     }
 
-    /// Each record is checked again on its way: a page that was shown from memory a moment ago may come from the disk now.
+    /// Verifies each record again while rewriting it: a page that was just served from the cache
+    /// may now come from the disk.
     ///
-    /// @param durableBelow what the highest sync mark says; -1 if there is none
-    /// @throws IOException if a record is not what it was; nothing is lost by another start
+    /// @param durableBelow the position in the highest sync mark; -1 if there is none
+    /// @throws IOException if a record has changed; restarting again loses nothing
     void rewrite(long durableBelow) throws IOException {
         long from = Math.max(durableBelow, segments.firstKey() * segmentBytes);
         for (Segment segment : segments.tailMap(from / segmentBytes, true).values()) {

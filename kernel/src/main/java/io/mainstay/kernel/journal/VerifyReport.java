@@ -2,16 +2,17 @@ package io.mainstay.kernel.journal;
 
 import java.util.List;
 
-/// What [JournalVerifier] found.
+/// The result of a [JournalVerifier] run.
 ///
-/// @param segments files read, `segmentBytes` size of one (0 if there is none that can be read)
-/// @param firstPosition where the oldest file starts, `end` the position behind the last intact
-///     record
-/// @param durableBelow the highest position that a mark calls durable, -1 without a mark
-/// @param cleanStop the last record is the mark of an orderly stop
-/// @param tailBytes bytes that the next start cuts, because no mark covers them
-/// @param corruptions what is lost, by position
-/// @param groups what each raft group has here, by group
+/// @param segments the number of files read
+/// @param segmentBytes the size of one file; 0 if none is readable
+/// @param firstPosition the start position of the oldest file
+/// @param end the end position of the last intact record
+/// @param durableBelow the highest position that a sync mark declares durable; -1 without a mark
+/// @param cleanStop whether the last record is a clean-stop mark
+/// @param tailBytes the bytes that the next startup truncates because no mark covers them
+/// @param corruptions the lost ranges, sorted by position
+/// @param groups the record counts of each raft group, sorted by group
 public record VerifyReport(
         int segments,
         int segmentBytes,
@@ -29,15 +30,15 @@ public record VerifyReport(
         groups = List.copyOf(groups);
     }
 
-    /// Nothing durable is lost.
+    /// Whether no durable data is lost.
     public boolean isIntact() {
         return corruptions.isEmpty();
     }
 
-    /// @param file where, for people; `from` and `to` are bytes in it
-    /// @param position of `from` in the journal
+    /// @param file the path for display; `from` and `to` are byte positions in that file
+    /// @param position the journal position of `from`
     public record Corruption(String file, long position, long from, long to, String reason) {}
 
-    /// @param bytes of records, headers and padding included
+    /// @param bytes the size of the records, including headers and padding
     public record GroupCount(int group, long records, long batches, long bytes, long lastOffset) {}
 }

@@ -1,4 +1,5 @@
-/// The one place where payload is written: a sequence of segment files that all raft groups of a node share.
+/// The node's write-ahead log: a sequence of segment files shared by all its raft groups. Payloads
+/// are written nowhere else.
 ///
 /// Start with [Journal].
 @NullMarked

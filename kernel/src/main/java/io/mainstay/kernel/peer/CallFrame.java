@@ -6,17 +6,17 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// One call, or its answer.
+/// The frame of one call request or response.
 ///
 /// ```
-///  0    8            9
-///  +----+------------+------+
-///  | id | kind / how | body |
-///  +----+------------+------+
+///  0    8      9
+///  +----+------+------+
+///  | id | code | body |
+///  +----+------+------+
 /// ```
-/// @param id the asker's; sent back in the answer
-/// @param code the number of a [CallKind] in a call, [#RESPONSE] or [#REJECTION] in what comes
-///     back: the body of a refusal is a sentence
+/// @param id chosen by the caller and echoed in the response
+/// @param code the [CallKind] number in a request; [#RESPONSE] or [#REJECTION] in a response. The
+///     body of a rejection is an error message
 record CallFrame(long id, byte code, ByteBuffer body) {
 
     static final byte RESPONSE = 0;
@@ -25,7 +25,7 @@ record CallFrame(long id, byte code, ByteBuffer body) {
 
     private static final int MAX_REASON_CHARS = 1_000;
 
-    /// @throws java.nio.BufferUnderflowException if it is cut short
+    /// @throws java.nio.BufferUnderflowException if the frame is truncated
     static CallFrame decode(ByteBuffer frame) {
         return new CallFrame(frame.getLong(), frame.get(), frame.slice());
     }

@@ -1,20 +1,21 @@
 package io.mainstay.kernel.peer;
 
-/// What one node can ask another. Numbers go over the wire and are never used again.
+/// The kinds of calls between nodes. The numbers are sent on the wire and are never reused.
 public enum CallKind {
-    /// Who is in the cluster, and who wants to be.
+    /// Membership: joins, seed discovery and removal probes.
     CLUSTER(1),
-    /// Soft state that only one node has, see [io.mainstay.kernel.question.PeerRpc].
+    /// Soft state that only one node has, see [io.mainstay.kernel.rpc.PeerRpc].
     RPC(2),
-    /// Sessions of clients with queues that another node leads.
+    /// Client sessions for queues that another node leads.
     QUEUES(3),
-    /// What the snapshots of raft groups need beside their state, see [io.mainstay.kernel.group.BulkLink].
+    /// The data that raft snapshots need in addition to their state, see
+    /// [io.mainstay.kernel.group.BulkLink].
     REPLICAS(4),
-    /// By which authority a node is certified, and whose certificates it takes.
+    /// The CA that issued a node's certificate, and the CAs that the node trusts.
     AUTHORITIES(5),
     /// Whether a node is fit to lead, see [io.mainstay.kernel.cluster.VitalsMonitor].
     VITALS(6),
-    /// Of tests.
+    /// Used by tests only.
     PROBE(127);
 
     private final int number;

@@ -23,7 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Calls over one lane. What is under way belongs to the event loop.
+/// Sends and serves the calls of one [PeerLane]. Pending calls are confined to the event loop.
 final class CallLane implements PeerCalls, LaneHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallLane.class);
@@ -34,10 +34,10 @@ final class CallLane implements PeerCalls, LaneHandler {
     private final PeerLimits limits;
     private final Map<Integer, Handler> handlers = new ConcurrentHashMap<>();
 
-    /// By node and id: calls of this node that were not answered yet.
+    /// This node's calls that await a response, by node and call id.
     private final Map<Integer, Map<Long, PendingCall>> pendingCalls = new HashMap<>();
 
-    /// By node: how many of its calls are being answered here.
+    /// The number of requests being handled on this node, by calling node.
     private final Map<Integer, Integer> inFlightRequests = new HashMap<>();
 
     private long lastId;

@@ -3,11 +3,11 @@ package io.mainstay.kernel.peer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/// Where names lead to; a test replaces it.
+/// Resolves host names. Tests replace it.
 interface HostResolver {
 
     HostResolver SYSTEM = InetAddress::getAllByName;
 
-    /// May take as long as it likes.
+    /// Resolves a host name. May block indefinitely.
     InetAddress[] resolve(String host) throws UnknownHostException;
 }

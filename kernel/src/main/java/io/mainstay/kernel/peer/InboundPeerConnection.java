@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLException;
 
-/// A connection on which another node asks: first who it is, then frames. The answers go back on it. Event loop only.
+/// Handles a connection that another node opened: first its hello, then its requests. Responses
+/// return on the same connection. Confined to the event loop.
 final class InboundPeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     private static final Logger LOG = LoggerFactory.getLogger(InboundPeerConnection.class);
@@ -25,7 +26,7 @@ final class InboundPeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final RejectedConnectionLog rejectionLog;
     private volatile @Nullable PeerHello hello;
 
-    /// Set with `hello`.
+    /// Set together with `hello`.
     private @Nullable LaneHandler laneHandler;
 
     InboundPeerConnection(TcpPeerLink link, PeerLimits limits, RejectedConnectionLog rejectionLog) {
@@ -68,7 +69,7 @@ final class InboundPeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
         PeerLane lane = PeerLane.of(caller.lane());
         String rejection = link.rejectionReason(caller, lane, context.channel());
         if (rejection != null || lane == null) {
-            // A node that joins or starts may call before this one is ready for it.
+            // A joining or starting node may connect before this node is ready for it.
             boolean early = link.isEarly(caller);
             rejectionLog.log(
                     early ? Level.INFO : Level.WARN, context.channel(), "was rejected: " + rejection);
@@ -84,13 +85,13 @@ final class InboundPeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
         link.onHelloAccepted(lane, caller.from(), context.channel());
     }
 
-    /// Who does not read the answers is not asked for more questions.
+    /// Applies backpressure: stops reading requests while the peer does not read its responses.
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         context.channel().config().setAutoRead(context.channel().isWritable());
     }
 
-    /// Callers give a sign of life more often than this.
+    /// Closes an idle connection. A live peer sends heartbeats more often than the idle timeout.
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof IdleStateEvent) {
@@ -98,7 +99,7 @@ final class InboundPeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    /// Who is no peer any more is not listened to. Any thread.
+    /// Closes the connection if the remote node is no longer a peer. Callable on any thread.
     void recheck(ChannelHandlerContext context) {
         PeerHello caller = hello;
         if (caller != null

@@ -26,10 +26,11 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/// The one question of somebody who has no certificate yet. It knows the cluster by a fingerprint of its authority, which came with the invitation.
+/// Sends a single request from a node that has no certificate yet. It authenticates the cluster by
+/// the CA fingerprint from the join token.
 public final class JoinClient {
 
-    /// With what is around it.
+    /// The max request size, including the frame header.
     static final int MAX_REQUEST_BYTES = 16 << 10;
 
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
@@ -38,19 +39,19 @@ public final class JoinClient {
 
     private JoinClient() {}
 
-    /// What an authority is known by.
+    /// Returns the SHA-256 fingerprint that identifies a CA.
     public static byte[] fingerprint(X509Certificate ca) throws GeneralSecurityException {
         return MessageDigest.getInstance("SHA-256").digest(ca.getEncoded());
     }
 
-    /// Asks a node of the cluster to be let in; blocks.
+    /// Sends a request to a node of the cluster and blocks for the response.
     ///
-    /// @param fingerprint of the authority
-    /// @param request for who [serves][TcpPeerLink#joinCalls] [CallKind#CLUSTER] there; some 15 KiB
-    ///     at most
-    /// @param timeout for the connection, and for each answer
-    /// @throws PeerCallException if it refuses
-    /// @throws IOException if it cannot be reached, or is not of that cluster
+    /// @param fingerprint the fingerprint of the cluster CA
+    /// @param request at most about 15 KiB, for the [CallKind#CLUSTER] handler of the remote [join
+    ///     lane][TcpPeerLink#joinCalls]
+    /// @param timeout applies to connecting and to each response
+    /// @throws PeerCallException if the node rejects the request
+    /// @throws IOException if the node is unreachable or belongs to another cluster
     public static ByteBuffer call(
             InetSocketAddress address, byte[] fingerprint, ByteBuffer request, Duration timeout)
             throws IOException {
@@ -68,21 +69,23 @@ public final class JoinClient {
         }
     }
 
-    /// A busy machine may take longer to say who it is than the other one waits for that; the next time it is quicker, since all is loaded.
+    /// Whether the connection was closed early. A busy machine may exceed the remote handshake
+    /// timeout; a retry is faster, since the classes are loaded by then.
     private static boolean isPrematureClose(IOException failure) {
         return failure instanceof EOFException
                 || failure.getCause() instanceof EOFException
                 || failure instanceof SocketException && !(failure instanceof ConnectException);
     }
 
-    /// What somebody answered of whom nothing was known before.
+    /// The response of a node that has not been authenticated.
     ///
-    /// @param fingerprint of the authority that certifies it
+    /// @param fingerprint identifies the CA that issued the node's certificate
     public record UnverifiedResponse(byte[] fingerprint, ByteBuffer response) {}
 
-    /// Asks whoever is there. The answer must prove by itself that it can be believed, and that it was given on this connection: by its fingerprint.
+    /// Sends a request without authenticating the remote node. The response itself must prove that
+    /// it is authentic and, through the fingerprint, that it belongs to this connection.
     ///
-    /// @throws IOException if nobody can be reached there
+    /// @throws IOException if the address is unreachable
     public static UnverifiedResponse callUnverified(InetSocketAddress address, ByteBuffer request, Duration timeout)
             throws IOException {
         FingerprintTrustManager trustAny = new FingerprintTrustManager(null);
@@ -160,13 +163,13 @@ public final class JoinClient {
         }
     }
 
-    /// Trusts who has a certificate of one authority.
+    /// Trusts certificates issued by the CA with a given fingerprint.
     private static final class FingerprintTrustManager implements X509TrustManager {
 
         private final byte @Nullable [] fingerprint;
         private byte[] presentedFingerprint = new byte[0];
 
-        /// @param fingerprint null: any authority
+        /// @param fingerprint null to accept any CA
         FingerprintTrustManager(byte @Nullable [] fingerprint) {
             this.fingerprint = fingerprint;
         }

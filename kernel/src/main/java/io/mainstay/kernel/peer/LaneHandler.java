@@ -4,20 +4,20 @@ import io.netty.channel.Channel;
 
 import java.nio.ByteBuffer;
 
-/// What this node does with the frames of one [PeerLane]. Event loop only.
+/// Handles the frames of one [PeerLane] on this node. Confined to the event loop.
 interface LaneHandler {
 
-    /// `node` asks.
+    /// Handles a request from `node`.
     ///
-    /// @param replyTo the connection on which it is answered
+    /// @param replyTo the connection for the response
     void onRequest(int node, ByteBuffer request, Channel replyTo);
 
-    /// An answer of `node` came.
+    /// Handles a response from `node`.
     void onResponse(int node, ByteBuffer response);
 
-    /// The connection ended on which `node` was asked: nothing that was asked before is answered.
+    /// Called when the outbound connection to `node` has closed. Pending requests get no response.
     void onDisconnected(int node);
 
-    /// Nobody listens where `node` was reached: its process has ended, as far as can be seen from here.
+    /// Called when `node` refuses the TCP connection, which suggests that its process has stopped.
     default void onConnectionRefused(int node) {}
 }

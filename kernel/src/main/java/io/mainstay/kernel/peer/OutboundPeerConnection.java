@@ -33,7 +33,8 @@ import java.util.function.Supplier;
 
 import javax.net.ssl.SSLException;
 
-/// The connection of one lane on which this node asks one other; opened again whenever it ends. [#send] on any thread, all else on the event loop.
+/// The connection of one lane on which this node sends requests to one peer. It reconnects whenever
+/// it closes. [#send] is thread-safe; everything else is confined to the event loop.
 final class OutboundPeerConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(OutboundPeerConnection.class);
@@ -53,7 +54,7 @@ final class OutboundPeerConnection {
     private final PeerLimits limits;
     private final LaneHandler laneHandler;
 
-    /// Set once the other side has said who it is.
+    /// Set once the peer's hello has been accepted.
     private volatile @Nullable Established established;
 
     private volatile boolean closed;
@@ -63,14 +64,15 @@ final class OutboundPeerConnection {
     private boolean failureLogged;
     private int attempts;
 
-    /// Whether a failure is expected: the peer has never been connected, and not for long.
+    /// Whether failures are expected, because the peer has never been connected and the grace
+    /// period has not elapsed.
     private boolean starting = true;
 
-    /// @param reads what the node on the other side understands
+    /// @param reads the raft message versions that the peer reads
     private record Established(Channel channel, MessageVersions reads) {}
 
-    /// @param hello what this node says first to that node
-    /// @param address a name in it is resolved anew before each attempt
+    /// @param hello creates the hello that this node sends to the peer
+    /// @param address a host name in it is resolved again before each attempt
     OutboundPeerConnection(
             PeerLane lane,
             int node,
@@ -101,18 +103,21 @@ final class OutboundPeerConnection {
         return address;
     }
 
-    /// Null while the peer is away. Any thread.
+    /// Returns the raft message versions that the peer reads, or null while it is disconnected.
+    /// Callable on any thread.
     @Nullable MessageVersions reads() {
         Established current = established;
         return current == null ? null : current.reads;
     }
 
-    /// Whether the peer is there, and said at the last attempt that it does not talk to this node. Any thread.
+    /// Whether the peer is up and rejected this node's last connection attempt. Callable on any
+    /// thread.
     boolean isRejected() {
         return rejected;
     }
 
-    /// False if the peer is away, or has read so little that the queue is full: the frame is dropped.
+    /// Sends a frame. Drops it and returns false if the peer is disconnected or the send queue is
+    /// full.
     boolean send(ByteBuf frame) {
         Established current = established;
         if (current == null || !current.channel.isWritable()) {
@@ -123,7 +128,7 @@ final class OutboundPeerConnection {
         return true;
     }
 
-    /// Any thread.
+    /// Starts connecting. Callable on any thread.
     void start() {
         loop.execute(this::connect);
         loop.schedule(this::endStartupGrace, STARTUP_GRACE.toMillis(), TimeUnit.MILLISECONDS);
@@ -144,7 +149,7 @@ final class OutboundPeerConnection {
             connectTo(address.getAddress());
             return;
         }
-        // A name server may take its time, and all peers share the event loop.
+        // DNS may be slow, and all peers share the event loop.
         threads.start("mainstay-names", this::resolve);
     }
 
@@ -215,7 +220,8 @@ final class OutboundPeerConnection {
         scheduleReconnect();
     }
 
-    /// Once until the connection has lasted, and for one of a node's lanes: all go to the same place.
+    /// Logs once until a connection has been stable again, and only for one lane, since all lanes
+    /// use the same address.
     private void logFailureOnce(String format, @Nullable String reason) {
         if (!failureLogged) {
             failureLogged = true;
@@ -234,7 +240,8 @@ final class OutboundPeerConnection {
         established = new Established(channel, response.reads());
         endStartupGrace();
         LOG.debug("Connected to {} on lane {}", name.get(), lane);
-        // Whoever ends connections as soon as they are made is not asked more and more often.
+        // Reset the backoff only later, so that a peer that closes new connections at once is not
+        // retried at full speed.
         loop.schedule(
                 () -> resetBackoffIfStable(channel), limits.maxBackoff().toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -263,7 +270,7 @@ final class OutboundPeerConnection {
         }
     }
 
-    /// Any thread.
+    /// Closes the connection and stops reconnecting. Callable on any thread.
     void close() {
         closed = true;
         loop.execute(
@@ -314,13 +321,13 @@ final class OutboundPeerConnection {
             return PeerTls.verifyPeer(channel, hello.apply(node).cluster(), node);
         }
 
-        /// Nothing came for a while: is anybody there?
+        /// Sends a heartbeat on an idle connection, and closes it after the timeout.
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof IdleStateEvent idle) {
                 idleIntervals = idle.isFirst() ? 1 : idleIntervals + 1;
-                // A node that starts on a busy machine takes its time for the first words, and each
-                // call that is given up costs it the same again.
+                // A node that starts on a busy machine is slow to complete the handshake, and each
+                // aborted attempt costs it the same work again.
                 Duration timeout = established == null ? limits.handshakeTimeout() : limits.idleTimeout();
                 if (idleIntervals * limits.heartbeatInterval().toMillis() >= timeout.toMillis()) {
                     LOG.info("Closing the connection to {}: no response within the timeout", name.get());
@@ -339,7 +346,7 @@ final class OutboundPeerConnection {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             if (cause.getCause() instanceof SSLException rejection) {
-                // One of both does not take the other's certificate: one that has ended, mostly.
+                // One side does not accept the other's certificate, usually because it has expired.
                 logFailureOnce("TLS handshake with %s at %s failed: %s", rejection.getMessage());
             } else {
                 LOG.info("Connection to {} closed: {}", name.get(), cause.toString());

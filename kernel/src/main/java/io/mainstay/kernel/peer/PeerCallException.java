@@ -2,18 +2,19 @@ package io.mainstay.kernel.peer;
 
 import java.io.IOException;
 
-/// A call that brought no answer.
+/// Signals that a call to another node failed.
 public final class PeerCallException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    /// What became of the call.
+    /// The outcome of the failed call.
     public enum Reason {
-        /// It did not reach the node.
+        /// The request did not reach the node.
         UNREACHABLE,
-        /// The node refused it: the message says why.
+        /// The node rejected the request; the message gives the reason.
         REJECTED,
-        /// Nobody knows: the connection ended, or the time was over.
+        /// The request may or may not have been handled: the connection closed, or the call timed
+        /// out.
         UNKNOWN
     }
 

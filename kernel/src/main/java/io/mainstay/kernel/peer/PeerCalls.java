@@ -4,29 +4,34 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/// Questions from node to node, beside what the raft groups say to each other: about soft state that only one node has, or for it.
+/// Request-response calls between nodes, outside the raft protocol. They read or update soft state
+/// that only one node has.
 public interface PeerCalls {
 
-    /// Asks `node`, which may be this one. Any thread; never blocks.
+    /// Calls `node`, which may be this node. Callable on any thread; never blocks.
     ///
-    /// @param request at most a megabyte; the caller leaves it alone afterwards
-    /// @param timeout for the whole call
-    /// @return the answer, or a [PeerCallException] at the latest when the time is over. Continuations run on the link's event loop: they must not block
+    /// @param request at most one megabyte; the caller must not touch it afterwards
+    /// @param timeout applies to the whole call
+    /// @return the response, or a [PeerCallException] no later than the timeout. Continuations run
+    ///     on the link's event loop and must not block
     CompletionStage<ByteBuffer> call(int node, CallKind kind, ByteBuffer request, Duration timeout);
 
-    /// Says who answers calls of that kind on this node. Once for each kind; until then they are refused.
+    /// Registers the handler for one kind of call, once per kind. Until then such calls are
+    /// rejected.
     void serve(CallKind kind, Handler handler);
 
-    /// Answers calls of one kind.
+    /// Handles calls of one kind.
     interface Handler {
-        /// `node` asks. Called on the link's event loop, in the order in which the node asked: it returns at once, and whatever takes time is done elsewhere.
+        /// Handles a request from `node`. Called on the link's event loop, in the order in which
+        /// that node sent its requests. Must return at once and do slow work elsewhere.
         ///
-        /// @param request the handler's to keep
-        /// @return the answer, at most a megabyte. An exception, thrown here or later, refuses the call with its message
+        /// @param request owned by the handler from now on
+        /// @return the response, at most one megabyte. An exception, thrown or returned, rejects
+        ///     the call with its message
         CompletionStage<ByteBuffer> onCall(int node, ByteBuffer request);
     }
 
-    /// Returns how logs and messages refer to a node.
+    /// Returns the name of a node for logs and messages.
     default String displayName(int node) {
         return "node " + node;
     }

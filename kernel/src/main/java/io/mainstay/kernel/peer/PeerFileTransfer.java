@@ -9,38 +9,40 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// Large things that another node has, such as the state of a snapshot: read as streams, over connections of their own, so that nothing else waits behind them.
+/// Streams large data, such as snapshot state, from another node. It uses separate connections, so
+/// that it blocks no other traffic.
 ///
-/// The reader asks for one piece after the other, a few ahead. So it takes no more than it can use, and goes on where it was when a connection ended.
+/// The reader requests chunks in order, with a small read-ahead. It therefore receives no more than
+/// it can consume, and resumes after a lost connection.
 public final class PeerFileTransfer {
 
-    /// Of one piece.
     static final int CHUNK_BYTES = 256 << 10;
 
     private final PeerCalls calls;
     private final Clock clock;
     private final SerialExecutor reader;
 
-    /// @param calls over connections that nobody else needs quickly
+    /// @param calls a lane that carries no latency-sensitive traffic
     public PeerFileTransfer(PeerCalls calls, Clock clock, Threads threads) {
         this.calls = calls;
         this.clock = clock;
         this.reader = new SerialExecutor("mainstay-files", threads);
     }
 
-    /// Something that does not change while others read it.
+    /// Provides data that does not change while other nodes read it.
     public interface Source {
-        /// Reads bytes from `position` on into `target`, until that is full or there are no more. On a thread where it may block; one call after the other.
+        /// Reads from `position` into `target`, until that is full or the data ends. Calls are
+        /// serialized on a thread that may block.
         ///
-        /// @param node who asks
-        /// @param request names what it wants
-        /// @return bytes of the whole
-        /// @throws IOException if it cannot be had: the asker gets the message
+        /// @param node the requesting node
+        /// @param request identifies the data
+        /// @return the total size of the data
+        /// @throws IOException if the data is unavailable; the requester receives the message
         long read(int node, ByteBuffer request, long position, ByteBuffer target)
                 throws IOException;
     }
 
-    /// Says what others can read here under that kind. Once for each.
+    /// Registers the source for one kind of call, once per kind.
     public void serve(CallKind kind, Source source) {
         calls.serve(
                 kind,
@@ -63,10 +65,10 @@ public final class PeerFileTransfer {
         }
     }
 
-    /// Reads what `node` has. The stream blocks; it belongs to one thread.
+    /// Opens a blocking stream of data from `node`. The stream is confined to one thread.
     ///
-    /// @param request names it, see [Source]
-    /// @param timeout how long the node may be away before the stream ends with an exception
+    /// @param request identifies the data, see [Source]
+    /// @param timeout the time that the node may be unreachable before the stream fails
     public InputStream open(int node, CallKind kind, ByteBuffer request, Duration timeout) {
         return new PeerInputStream(calls, clock, node, kind, request, timeout);
     }

@@ -10,10 +10,11 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 
 import java.nio.ByteBuffer;
 
-/// Frames in a stream of bytes: a length (4 bytes) and so many bytes. A frame without bytes asks for a sign of life, or is one.
+/// Length-prefixed framing for peer connections: a 4-byte length, then that many bytes. An empty
+/// frame is a heartbeat request or response.
 final class PeerFraming {
 
-    /// After so many frames they are sent, whatever the event loop has still to do.
+    /// The number of frames after which they are flushed, even if the event loop has more work.
     private static final int MAX_FLUSHES = 64;
 
     private static final int LENGTH_BYTES = 4;
@@ -21,15 +22,16 @@ final class PeerFraming {
 
     private PeerFraming() {}
 
-    /// A stranger's frame is a hello, and is refused by its length if it cannot be one.
+    /// Installs the codecs. An untrusted client may only send a hello, so longer frames are
+    /// rejected by their length.
     static void install(ChannelPipeline pipeline) {
-        // What is written in one turn of the event loop is encrypted and sent at once.
+        // Frames written in one event loop iteration are encrypted and sent together.
         pipeline.addLast(new FlushConsolidationHandler(MAX_FLUSHES, true))
                 .addLast(DECODER, decoder(PeerHello.MAX_BYTES))
                 .addLast(new LengthFieldPrepender(LENGTH_BYTES));
     }
 
-    /// The other side is known: from now on it may send longer frames.
+    /// Allows longer frames once the remote side is identified.
     static void raiseFrameLimit(ChannelPipeline pipeline, int maxBytes) {
         pipeline.replace(DECODER, DECODER, decoder(maxBytes));
     }
@@ -43,7 +45,7 @@ final class PeerFraming {
         context.writeAndFlush(Unpooled.EMPTY_BUFFER);
     }
 
-    /// A frame for somebody who keeps it.
+    /// Copies a frame for a receiver that retains it.
     static ByteBuffer copy(ByteBuf frame) {
         ByteBuffer copy = ByteBuffer.allocate(frame.readableBytes());
         frame.readBytes(copy);

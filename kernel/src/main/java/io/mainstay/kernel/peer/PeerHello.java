@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The first frame of a connection, in both directions: who speaks, who is meant, and what the
-/// speaker understands.
+/// The handshake frame that each side sends first. It identifies the sender, the intended receiver,
+/// and the versions that the sender supports.
 ///
 /// ```
 ///  0       4        5        6      7      11   15        16        ..      ..+1
@@ -20,13 +20,13 @@ import java.util.TreeMap;
 ///  | magic | oldest | newest | lane | from | to | length  | cluster | count | api, lowest, highest.. | later
 ///  +-------+--------+--------+------+------+----+---------+---------+-------+------------------------+-----
 /// ```
-/// `oldest` to `newest` are the versions of this link that the speaker knows; both sides use the
-/// newest that they have in common. What a later release adds at the end is passed over.
+/// `oldest` to `newest` are the link versions that the sender supports; both sides use the newest
+/// common one. Fields that a later release appends are ignored.
 ///
-/// @param lane the number of a [PeerLane]
-/// @param to whom the speaker means: an address that belongs to somebody else by now is noticed
-/// @param cluster its id: nodes of another cluster have the same numbers
-/// @param reads versions of the raft engine's messages
+/// @param lane the code of a [PeerLane]
+/// @param to the intended receiver, which detects an address that now belongs to another node
+/// @param cluster the cluster id, since other clusters use the same node ids
+/// @param reads the raft message versions that the sender reads
 record PeerHello(
         int oldest,
         int newest,
@@ -36,21 +36,21 @@ record PeerHello(
         String cluster,
         MessageVersions reads) {
 
-    /// The versions of the link that this release knows.
+    /// The range of link versions that this release supports.
     static final int MIN_VERSION = 1;
 
     static final int MAX_VERSION = 1;
 
-    /// Who has no number yet.
+    /// The id of a node that has not joined yet.
     static final int NO_NODE = 0;
 
-    /// The longest first frame of a stranger that is taken.
+    /// The max size of the first frame from an untrusted client.
     static final int MAX_BYTES = 4 << 10;
 
     /// "MSPL" in ASCII.
     private static final int MAGIC = 0x4D53504C;
 
-    /// "MSNO" in ASCII: the frame of somebody who refuses to talk, followed by a sentence.
+    /// "MSNO" in ASCII: starts a rejection frame, and is followed by the reason.
     private static final int REJECTION_MAGIC = 0x4D534E4F;
 
     private static final int MAX_REASON_CHARS = 200;
@@ -81,7 +81,7 @@ record PeerHello(
         return frame;
     }
 
-    /// @throws IndexOutOfBoundsException if it is cut short
+    /// @throws IndexOutOfBoundsException if the frame is truncated
     static @Nullable PeerHello decode(ByteBuf frame) {
         if (frame.readInt() != MAGIC) {
             return null;
@@ -102,14 +102,15 @@ record PeerHello(
         return new PeerHello(oldest, newest, lane, from, to, cluster, new MessageVersions(ranges));
     }
 
-    /// The answer to a hello that is not accepted.
+    /// Encodes the response to a rejected hello.
     static ByteBuf encodeRejection(String reason) {
         ByteBuf frame = Unpooled.buffer().writeInt(REJECTION_MAGIC);
         ByteBufUtil.writeUtf8(frame, reason.substring(0, Math.min(MAX_REASON_CHARS, reason.length())));
         return frame;
     }
 
-    /// Why the other side refuses; null if the frame is no refusal, which is left as it was.
+    /// Returns the reason of a rejection frame. For any other frame, returns null and consumes
+    /// nothing.
     static @Nullable String decodeRejection(ByteBuf frame) {
         if (frame.readableBytes() < Integer.BYTES || frame.getInt(frame.readerIndex()) != REJECTION_MAGIC) {
             return null;
@@ -118,7 +119,7 @@ record PeerHello(
         return frame.toString(StandardCharsets.UTF_8);
     }
 
-    /// Whether there is a version of the link that both sides know.
+    /// Whether both sides support a common link version.
     boolean isCompatible() {
         return newest >= MIN_VERSION && oldest <= MAX_VERSION;
     }

@@ -13,10 +13,10 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/// What another node has, piece by piece. See [PeerFileTransfer#open].
+/// Reads data from another node in chunks. See [PeerFileTransfer#open].
 final class PeerInputStream extends InputStream {
 
-    /// Pieces that are asked for before they are needed.
+    /// The number of chunks that are requested in advance.
     private static final int READ_AHEAD_CHUNKS = 4;
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
@@ -30,13 +30,13 @@ final class PeerInputStream extends InputStream {
     private final long timeoutNanos;
     private final Queue<CompletableFuture<ByteBuffer>> pendingChunks = new ArrayDeque<>();
 
-    /// What was read and not given out.
+    /// Received bytes that the caller has not read yet.
     private ByteBuffer chunk = ByteBuffer.allocate(0);
 
-    /// Where the next piece begins.
+    /// The position of the next chunk.
     private long position;
 
-    /// Of the whole; -1 until the first piece is here.
+    /// The total size; -1 until the first chunk has arrived.
     private long size = -1;
 
     PeerInputStream(
@@ -83,7 +83,7 @@ final class PeerInputStream extends InputStream {
             try {
                 return acceptChunk(pendingChunks.remove().get());
             } catch (ExecutionException e) {
-                // The others were asked in vain, too, or will be asked again.
+                // The other pending requests have failed too, or will be resent.
                 pendingChunks.clear();
                 Throwable cause = e.getCause() == null ? e : e.getCause();
                 if (!isRetriable(cause) || clock.nanoTime() - start >= timeoutNanos) {
@@ -113,7 +113,7 @@ final class PeerInputStream extends InputStream {
         return new InterruptedIOException("Interrupted while reading from another node");
     }
 
-    /// Until the first piece is here nobody knows whether there is a second.
+    /// Requests only one chunk until the total size is known.
     private void requestAhead() {
         int window = size < 0 ? 1 : READ_AHEAD_CHUNKS;
         while (pendingChunks.size() < window) {

@@ -20,11 +20,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// With what a node proves who it is, and by what it knows the others: they have certificates of the same authority.
+/// The key and certificate with which a node authenticates, and the CAs by which it authenticates
+/// its peers.
 ///
-/// @param key of the certificate: an elliptic curve key
-/// @param authority that certified this node
-/// @param others authorities whose certificates are good, too, while the cluster's is replaced
+/// @param key the certificate's private elliptic-curve key
+/// @param authority the CA that issued the certificate
+/// @param others further CAs that are trusted during a CA rotation
 public record PeerKeys(
         X509Certificate certificate,
         PrivateKey key,
@@ -35,12 +36,12 @@ public record PeerKeys(
         others = List.copyOf(others);
     }
 
-    /// Where there is one authority.
+    /// Creates keys that trust a single CA.
     public PeerKeys(X509Certificate certificate, PrivateKey key, X509Certificate authority) {
         this(certificate, key, authority, List.of());
     }
 
-    /// The same keys, where others are trusted.
+    /// Returns a copy that trusts `otherCas` in addition to the issuing CA.
     public PeerKeys withOtherCas(List<X509Certificate> otherCas) {
         return new PeerKeys(certificate, key, authority, otherCas);
     }
@@ -58,12 +59,13 @@ public record PeerKeys(
     private static final Pattern PEM_BLOCK =
             Pattern.compile("-----BEGIN ([A-Z ]+)-----([A-Za-z0-9+/=\\s]+)-----END \\1-----");
 
-    /// The name of a node in its certificate: a URI among its alternative names.
+    /// Returns the URI that identifies a node among the subject alternative names of its
+    /// certificate.
     public static String nameOf(String cluster, int node) {
         return "mainstay:" + cluster + ":" + node;
     }
 
-    /// Whether the certificate is that node's.
+    /// Whether the certificate was issued to this node.
     static boolean isIssuedTo(X509Certificate certificate, String cluster, int node) {
         try {
             var names = certificate.getSubjectAlternativeNames();
@@ -73,7 +75,7 @@ public record PeerKeys(
         }
     }
 
-    /// Keeps them in the data directory, in one step.
+    /// Writes the keys to the data directory atomically.
     public void write(Disk disk) throws IOException {
         String tempFile = FILE + ".tmp";
         try (Disk.File file = disk.open(tempFile, true)) {
@@ -92,7 +94,7 @@ public record PeerKeys(
         disk.syncDirectory("");
     }
 
-    /// Of a node that has nobody any more to whom it proves anything by them.
+    /// Deletes the stored keys of a node that no longer has peers.
     public static void delete(Disk disk) throws IOException {
         if (disk.exists(FILE)) {
             disk.delete(FILE);
@@ -107,9 +109,10 @@ public record PeerKeys(
                         label);
     }
 
-    /// Null if the directory has none: its node has never been in a cluster with others.
+    /// Reads the stored keys. Returns null if there are none, because the node has always been
+    /// standalone.
     ///
-    /// @throws IOException with a sentence for people if they are damaged
+    /// @throws IOException with a user-facing message if the file is corrupt
     public static @Nullable PeerKeys read(Disk disk) throws IOException {
         if (!disk.exists(FILE)) {
             return null;
@@ -142,7 +145,7 @@ public record PeerKeys(
         return Base64.getMimeDecoder().decode(blocks.group(2));
     }
 
-    /// Of its DER form.
+    /// Parses a DER-encoded certificate.
     public static X509Certificate certificate(byte[] encoded) throws GeneralSecurityException {
         return (X509Certificate)
                 CertificateFactory.getInstance("X.509")

@@ -5,18 +5,19 @@ import org.jspecify.annotations.Nullable;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// What a connection is for. Each lane has a connection of its own, so that none waits behind another.
+/// The purpose of a peer connection. Each lane has its own connection, which avoids head-of-line
+/// blocking between lanes.
 enum PeerLane {
-    /// Frames of the raft groups.
+    /// Raft frames.
     RAFT(1),
-    /// Calls, which are small.
+    /// Small calls.
     CALLS(2),
-    /// Large things, piece by piece.
+    /// Chunked transfers of large data.
     FILES(3),
-    /// One question of somebody who is no node of the cluster yet.
+    /// A single request from a node that is not a member yet.
     JOIN(4);
 
-    /// Those that nodes of a cluster keep open.
+    /// The lanes that members keep open to each other.
     static final Set<PeerLane> MEMBER_LANES = EnumSet.of(RAFT, CALLS, FILES);
 
     final byte code;

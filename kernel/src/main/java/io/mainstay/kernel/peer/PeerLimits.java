@@ -4,19 +4,18 @@ import io.mainstay.kernel.group.BulkLink;
 
 import java.time.Duration;
 
-/// @param frameBytes the longest frame that is taken: an engine's batch has at most 8 MiB
-/// @param queueBytes what waits for a peer that reads slowly; more is dropped, which the engine
-///     takes for a peer that is away
-/// @param callBytes the longest question of a call, and the longest answer
-/// @param maxPendingCalls that one node may have under way to another in one lane
-/// @param maxConnections that others may have open to this node
-/// @param handshakeTimeout in which who connects has to say who it is, and has to be answered
-/// @param initialBackoff before a connection that ended is opened again; doubles up to `maxBackoff`
-/// @param heartbeatInterval a connection on which nothing came for so long is asked for a sign of
-///     life
-/// @param idleTimeout a connection on which nothing came for so long, not even that sign, is
-///     closed: what a dead link has taken would be repeated later
-///     and later by the operating system, up to minutes after the link is back
+/// @param frameBytes the max frame size; a raft batch has at most 8 MiB
+/// @param queueBytes the max bytes queued for a slow peer. Further frames are dropped, which the
+///     raft engine treats like an unreachable peer
+/// @param callBytes the max size of a call's request or response
+/// @param maxPendingCalls the max pending calls from one node to another, per lane
+/// @param maxConnections the max inbound connections
+/// @param handshakeTimeout the time allowed for sending a hello and receiving the response
+/// @param initialBackoff the delay before a reconnect; it doubles up to `maxBackoff`
+/// @param heartbeatInterval the idle time after which a heartbeat is requested
+/// @param idleTimeout the time without any data, even a heartbeat, after which a connection is
+///     closed. Otherwise TCP would retransmit with growing backoff, up to minutes after the network
+///     has recovered
 record PeerLimits(
         int frameBytes,
         int queueBytes,

@@ -15,7 +15,8 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/// TLS on both sides of a link: who calls and who is called show certificates of the cluster's authority, which name their nodes.
+/// Mutual TLS for peer connections. Both sides present a certificate from the cluster CA that names
+/// their node.
 final class PeerTls {
 
     private static final String PROTOCOL = "TLSv1.3";
@@ -25,8 +26,7 @@ final class PeerTls {
 
     PeerTls(PeerKeys keys) throws IOException {
         try {
-            // Who wants to join has no certificate yet: what it may say is decided when it has said
-            // who it is.
+            // A joining node has no certificate yet. Its hello decides what it may send.
             serverContext =
                     SslContextBuilder.forServer(keys.key(), keys.certificate(), keys.authority())
                             .sslProvider(SslProvider.JDK)
@@ -34,7 +34,7 @@ final class PeerTls {
                             .trustManager(keys.trustedCas())
                             .clientAuth(ClientAuth.OPTIONAL)
                             .build();
-            // Nodes are known by their numbers, not by the addresses where they are.
+            // Nodes are identified by their ids, not by their addresses.
             clientContext =
                     SslContextBuilder.forClient()
                             .keyManager(keys.key(), keys.certificate(), keys.authority())
@@ -61,7 +61,8 @@ final class PeerTls {
         return handler;
     }
 
-    /// Why the other side of the connection is not the node that it says to be; null if it is, or if the link is not secured.
+    /// Returns the reason why the remote side is not the node that it claims to be. Null if it is,
+    /// or if the link does not use TLS.
     static @Nullable String verifyPeer(Channel channel, String cluster, int node) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         if (handler == null) {

@@ -14,7 +14,8 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 
 import java.time.Duration;
 
-/// The sockets of the link: epoll where its library loads, otherwise NIO, which cannot tell the operating system to give up early.
+/// Selects the Netty transport for peer connections: epoll if its native library loads, otherwise
+/// NIO, which cannot set `TCP_USER_TIMEOUT`.
 final class PeerTransport {
 
     private static final boolean EPOLL = Epoll.isAvailable();
@@ -25,8 +26,7 @@ final class PeerTransport {
         return EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     }
 
-    /// @param userTimeout bytes that the other machine has not confirmed for so long end the
-    ///     connection
+    /// @param userTimeout the connection is closed if sent data stays unacknowledged for this long
     static Bootstrap clientBootstrap(Duration userTimeout) {
         return EPOLL
                 ? new Bootstrap()

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/// The event loop of [PeerLane#RAFT], on the thread that the driver of the raft groups gets. Other
-/// lanes have another one: a disk that stalls holds up no call.
+/// The event loop of [PeerLane#RAFT], which shares its thread with the raft driver. The other lanes
+/// use a separate loop, so that a stalled disk delays no call.
 final class RaftEventLoop implements IoPoller, AutoCloseable {
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -30,14 +30,15 @@ final class RaftEventLoop implements IoPoller, AutoCloseable {
     private volatile @Nullable Thread thread;
     private volatile boolean wakeupRequested;
 
-    /// A node that is alone has no sockets to look at, and waits without them.
+    /// Whether the loop has been used for connections. A standalone node has no sockets to poll,
+    /// and parks instead.
     private volatile boolean used;
 
     RaftEventLoop(Threads threads) {
         threads.start("mainstay-driver", this::run);
     }
 
-    /// For connections; it runs from the first call on.
+    /// Returns the event loop for connections. It runs from the first call on.
     EventLoop eventLoop() {
         if (!used) {
             used = true;
@@ -101,7 +102,7 @@ final class RaftEventLoop implements IoPoller, AutoCloseable {
         }
     }
 
-    /// Ends its connections, and its thread once the driver has left.
+    /// Closes the connections, and stops the thread once the driver has returned.
     @Override
     public void close() {
         eventLoop().shutdownGracefully(0, 1, TimeUnit.SECONDS)

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// Frames of the raft groups, which know by themselves what is a question and what an answer.
+/// Forwards raft frames to the raft groups, which distinguish requests from responses themselves.
 final class RaftLaneHandler implements LaneHandler {
 
     volatile @Nullable Receiver receiver;

@@ -13,14 +13,14 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Tells people of callers that are not heard. Who calls again and again, as a node does that starts before the others know it, is told of once a minute.
-/// Event loop only.
+/// Logs rejected connections, with a rate limit. A client that keeps reconnecting, such as a node
+/// that starts before its peers know it, is logged once a minute. Confined to the event loop.
 final class RejectedConnectionLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(RejectedConnectionLog.class);
     private static final Duration SUPPRESSION_PERIOD = Duration.ofMinutes(1);
 
-    /// Of a minute: the log is not for strangers to fill.
+    /// The max lines per minute, so that untrusted clients cannot flood the log.
     static final int MAX_LINES = 100;
 
     private final EventLoop loop;
@@ -30,7 +30,7 @@ final class RejectedConnectionLog {
         this.loop = loop;
     }
 
-    /// @param reason behind "a connection from somewhere"
+    /// @param reason the text that follows "Connection from HOST"
     void log(Level level, Channel from, String reason) {
         String host =
                 from.remoteAddress() instanceof InetSocketAddress address

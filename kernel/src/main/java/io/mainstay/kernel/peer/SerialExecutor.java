@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/// Runs tasks one after the other on a thread that is there while there are any. Any thread.
+/// Runs tasks in order on a thread that exists only while tasks are queued. Thread-safe.
 final class SerialExecutor {
 
     private static final Logger LOG = LoggerFactory.getLogger(SerialExecutor.class);

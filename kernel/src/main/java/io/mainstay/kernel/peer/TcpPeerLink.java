@@ -33,22 +33,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// What connects the nodes of a cluster: frames over TCP on two event loops, one of them for the
-/// raft groups ([RaftEventLoop]), see [PeerFraming]; the first frame of each side is a [PeerHello].
+/// Connects the nodes of a cluster over TCP. It uses two event loops, one of them for raft traffic
+/// ([RaftEventLoop]). Data is sent in frames ([PeerFraming]), and each side's first frame is a
+/// [PeerHello].
 ///
 /// ```
-/// link = new TcpPeerLink(threads)      nothing happens yet
-/// link.secure(keys)                    from here on everybody proves who it is; without, only loopback is listened on
-/// link.connect(everybody else)         again whenever they change
-/// RaftGroups.open(.., link, ..)        tells it who this node is: connections are opened
+/// link = new TcpPeerLink(threads)      does nothing yet
+/// link.enableTls(keys)                 all nodes must authenticate; without it, only loopback is allowed
+/// link.connect(other nodes)            call again whenever they change
+/// RaftGroups.open(.., link, ..)        sets this node's identity and opens the connections
 /// link.listen(address)
 /// ```
-/// A node asks on the connections that it opened and answers on those that others opened to it.
-/// What was asked on a connection ends with it: the asker is told. Lengths are checked before
-/// anything is kept.
+/// A node sends requests on connections that it opened, and responds on connections that others
+/// opened to it. When a connection closes, its pending requests fail and the caller is notified.
+/// Lengths are checked before anything is buffered.
 public final class TcpPeerLink implements PeerLink, AutoCloseable {
 
-    /// Who calls closes a silent connection first, and gives signs of life until then.
+    /// Multiplies the idle timeout of inbound connections. The connecting side sends the heartbeats
+    /// and closes an idle connection first.
     private static final int INBOUND_IDLE_FACTOR = 3;
 
     private final Threads threads;
@@ -65,7 +67,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     private final CallLane joins;
     private final ThrottledBulkLink bulk;
 
-    /// The connection on which the raft groups of each node ask.
+    /// The inbound connection that carries each node's raft requests.
     private final Map<Integer, Channel> raftReplyChannels = new ConcurrentHashMap<>();
 
     private volatile Map<Integer, Peer> peers = Map.of();
@@ -77,7 +79,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
 
     private record Self(int node, String cluster) {}
 
-    /// Where a node is, and the connections to it.
+    /// A node's address and the connections to it.
     private record Peer(InetSocketAddress address, Map<PeerLane, OutboundPeerConnection> lanes) {
 
         OutboundPeerConnection lane(PeerLane lane) {
@@ -108,14 +110,14 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         this.bulk = new ThrottledBulkLink(files, loop);
     }
 
-    /// Connections that are made from now on are encrypted, and both sides prove who they are. Called again with a renewed certificate.
+    /// Enables mutual TLS for new connections. Called again after a certificate renewal.
     ///
-    /// @throws IOException if key or certificate cannot be used
+    /// @throws IOException if the key or certificate is unusable
     public void enableTls(PeerKeys keys) throws IOException {
         tls = new PeerTls(keys);
     }
 
-    /// Who this node is: nobody is let in before.
+    /// Sets this node's identity. Connections from members are rejected until then.
     @Override
     public void start(int node, String cluster, Receiver receiver) {
         raft.receiver = receiver;
@@ -129,12 +131,12 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         peer.lanes.values().forEach(OutboundPeerConnection::start);
     }
 
-    /// Listens, and no more where it did before.
+    /// Listens on `bind`, and closes the previous listener.
     ///
-    /// @param bind a loopback address if the link is not [secured][#enableTls]; port 0 for a free
-    ///     one
-    /// @return where others find this node
-    /// @throws IOException if the port is taken; it goes on to listen where it did
+    /// @param bind must be a loopback address unless [TLS is enabled][#enableTls]; port 0 picks a
+    ///     free port
+    /// @return the bound address
+    /// @throws IOException if the port is in use; the previous listener then stays open
     public synchronized InetSocketAddress listen(InetSocketAddress bind) throws IOException {
         if (tls == null && (bind.isUnresolved() || !bind.getAddress().isLoopbackAddress())) {
             throw new IOException(
@@ -191,12 +193,14 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
                 INBOUND_IDLE_FACTOR * limits.idleTimeout().toMillis(), 0, 0, TimeUnit.MILLISECONDS);
     }
 
-    /// Says who the other nodes are and where; connections to them are opened, once this node
-    /// [knows][#start] who it is, and kept open. May be called again at any time with all of them:
-    /// who is missing then is left and not listened to any more, and who has another address is
-    /// called there.
+    /// Sets the peers and their addresses. Connections are opened once this node has its identity,
+    /// and are kept open.
     ///
-    /// @param others by node id; an unresolved address is looked up anew before each attempt
+    /// May be called again at any time with the complete set. Nodes that are no longer in it are
+    /// disconnected and rejected; nodes with a new address are reconnected.
+    ///
+    /// @param others the addresses by node id; an unresolved address is resolved again before each
+    ///     attempt
     public synchronized void connect(Map<Integer, InetSocketAddress> others) {
         Map<Integer, Peer> before = peers;
         Map<Integer, Peer> after = new TreeMap<>();
@@ -259,13 +263,13 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         return new Peer(address, lanes);
     }
 
-    /// Calls to other nodes, and those that they make here.
+    /// Returns the interface for calling other nodes and serving their calls.
     public PeerCalls calls() {
         return calls;
     }
 
-    /// Calls on connections of their own, for [PeerFileTransfer]: whatever waits there holds up
-    /// nobody else.
+    /// Returns the calls on separate connections, for [PeerFileTransfer]. A backlog there delays no
+    /// other traffic.
     public PeerCalls bulkCalls() {
         return files;
     }
@@ -275,12 +279,14 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         return bulk;
     }
 
-    /// The most that comes of copies of queues, from all nodes together. Any thread.
+    /// Limits the rate at which this node receives data replicas, from all nodes together. Callable
+    /// on any thread.
     public void limitReplicaTransfers(long bytesPerSecond) {
         bulk.setRateLimit(bytesPerSecond);
     }
 
-    /// Calls of those who have no certificate yet, see [JoinClient]: to be served only.
+    /// Returns the lane for nodes that have no certificate yet, see [JoinClient]. Use it only to
+    /// serve calls.
     public PeerCalls joinCalls() {
         return joins;
     }
@@ -307,7 +313,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         };
     }
 
-    /// Takes the buffer. False if the node is away.
+    /// Sends a frame and takes ownership of its buffer. Returns false if the node is unreachable.
     boolean send(PeerLane lane, int node, ByteBuf frame) {
         Peer peer = peers.get(node);
         if (peer == null) {
@@ -328,13 +334,14 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         return peerIds;
     }
 
-    /// Whether calls reach that node, as far as is known. It is for people and for choices that may be wrong.
+    /// Whether calls currently reach that node, as far as is known. Use it only for display and for
+    /// decisions that may be wrong.
     public boolean isConnected(int node) {
         Peer peer = peers.get(node);
         return isSelf(node) || peer != null && peer.lane(PeerLane.CALLS).reads() != null;
     }
 
-    /// Whether that node is there and refuses to talk to this one, as far as is known.
+    /// Whether that node is up but rejects this node's connections, as far as is known.
     public boolean isRejectedBy(int node) {
         Peer peer = peers.get(node);
         return peer != null && peer.lanes.values().stream().anyMatch(OutboundPeerConnection::isRejected);
@@ -354,7 +361,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         return peer == null ? null : peer.lane(PeerLane.RAFT).reads();
     }
 
-    /// Why that caller is refused, in a sentence; null if it is welcome.
+    /// Returns the reason for rejecting a hello, or null if it is accepted.
     @Nullable String rejectionReason(PeerHello caller, @Nullable PeerLane lane, Channel channel) {
         if (!caller.isCompatible()) {
             return "the caller supports link versions %d to %d, the receiving node %d to %d"
@@ -382,8 +389,9 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         return PeerTls.verifyPeer(channel, own.cluster, caller.from());
     }
 
-    /// Whether a caller may be rejected only because this node has not started, or has not yet
-    /// applied the caller's join. Raft ids only grow, so a removed node with a lower id is not.
+    /// Whether a caller may have been rejected only because this node has not started, or has not
+    /// yet applied the caller's join. Raft ids only grow, so this excludes a removed node with a
+    /// lower id.
     boolean isEarly(PeerHello caller) {
         Self own = self;
         return own == null
@@ -392,14 +400,15 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
                         && peerIds.stream().allMatch(known -> known < caller.from()));
     }
 
-    /// A caller was accepted, and is told so; what its raft groups ask is answered on this connection from here on.
+    /// Responds to an accepted hello. On the raft lane, the caller's requests get their responses
+    /// on this connection from now on.
     void onHelloAccepted(PeerLane lane, int node, Channel channel) {
         if (lane != PeerLane.RAFT) {
             channel.writeAndFlush(hello(lane, node).encode());
             return;
         }
-        // The caller says nothing before it has the answer, so nothing is under way while the
-        // connection changes its thread.
+        // The caller sends nothing until it has the response, so no data is in flight while the
+        // connection moves to another thread.
         channel.pipeline().remove(IdleStateHandler.class);
         channel.deregister()
                 .addListener(
@@ -423,7 +432,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         return raftLoop;
     }
 
-    /// Ends all connections and the event loop. Idempotent.
+    /// Closes all connections and stops the event loops. Idempotent.
     @Override
     public synchronized void close() {
         if (loops.isShuttingDown()) {
@@ -433,7 +442,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
         if (listening != null) {
             listening.close().awaitUninterruptibly();
         }
-        // The driver may hang in a disk, with the connections of its lane.
+        // The driver may be blocked on disk I/O, and with it the connections of the raft lane.
         incoming.close().awaitUninterruptibly(limits.idleTimeout().toMillis());
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         raftLoop.close();

@@ -10,7 +10,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/// Hands over no more bytes a second than it is told: who asks for one piece after the other takes no more of the network, and of the other node's disk.
+/// Throttles bulk transfers by delaying each response to match a byte rate. A caller that requests
+/// chunks one after another thus uses no more of the network and of the remote disk.
 final class ThrottledBulkLink implements BulkLink {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -24,7 +25,7 @@ final class ThrottledBulkLink implements BulkLink {
         this.loop = loop;
     }
 
-    /// Any thread.
+    /// Sets the max bytes per second. Callable on any thread.
     void setRateLimit(long bytes) {
         bytesPerSecond = bytes;
     }
@@ -46,7 +47,7 @@ final class ThrottledBulkLink implements BulkLink {
         return throttled;
     }
 
-    /// How long so many bytes take.
+    /// Returns the time that `bytes` take at this rate.
     static long transferNanos(int bytes, long bytesPerSecond) {
         return (long) ((double) bytes / bytesPerSecond * TimeUnit.SECONDS.toNanos(1));
     }

@@ -1,31 +1,31 @@
-/// Links between the nodes of a cluster, over TCP. Start with [TcpPeerLink].
+/// TCP links between the nodes of a cluster. Start with [TcpPeerLink].
 ///
-/// A node asks on connections that it opened and answers on those that others opened to it, so
-/// nobody has to agree on which of two connections is the one, and what was asked ends with its
-/// connection. Frames of the raft groups, calls and files have connections of their own.
+/// A node sends requests on connections that it opened, and responds on connections that others
+/// opened to it. Two nodes therefore never have to agree on one of two connections, and a pending
+/// request fails with its connection. Raft frames, calls and file transfers use separate
+/// connections.
 ///
-/// A part that has to ask another node brings a [CallKind], answers on each node and calls:
+/// A component that calls other nodes defines a [CallKind], serves it on each node, and calls it:
 ///
 /// ```java
-/// link.calls().serve(CallKind.BEATS, (node, beats) -> completedFuture(registry.beat(node, beats)));
+/// link.calls().serve(CallKind.VITALS, (node, request) -> completedFuture(vitals.encode()));
 ///
-/// link.calls().call(leader, CallKind.BEATS, beats, Duration.ofSeconds(1))
-///         .whenComplete((answer, failure) -> ...);   // on the event loop: short, or handed on
+/// link.calls().call(leader, CallKind.VITALS, request, Duration.ofSeconds(1))
+///         .whenComplete((response, failure) -> ...);   // on the event loop: must not block
 /// ```
 /// A failure is a [PeerCallException], whose reason says whether the call may have had an effect.
-/// Calls to this node itself go the same way, without a connection.
+/// Calls to the local node use the same API, without a connection.
 ///
-/// What is large is read as a stream, piece by piece, and goes on where it was when a connection
-/// ended:
+/// Large data is read as a stream of chunks, which resumes after a lost connection:
 ///
 /// ```java
-/// PeerFiles files = new PeerFiles(link.bulkCalls(), clock, threads);
-/// files.serve(CallKind.BACKUP, (node, name, position, target) -> backups.read(name, position, target));
+/// PeerFileTransfer files = new PeerFileTransfer(link.bulkCalls(), clock, threads);
+/// files.serve(kind, (node, name, position, target) -> backups.read(name, position, target));
 ///
-/// try (InputStream backup = files.open(node, CallKind.BACKUP, name, Duration.ofSeconds(30))) { ... }
+/// try (InputStream backup = files.open(node, kind, name, Duration.ofSeconds(30))) { ... }
 /// ```
-/// Who has a certificate of the cluster's authority is let in ([PeerKeys]). Who has none may ask
-/// one thing: to join ([JoinClient]).
+/// Peers authenticate with a certificate from the cluster CA ([PeerKeys]). A node without one can
+/// only use the join lane ([JoinClient]).
 @NullMarked
 package io.mainstay.kernel.peer;
 

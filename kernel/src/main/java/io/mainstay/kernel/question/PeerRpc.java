@@ -14,13 +14,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// Asks other nodes what only they know, and answers what they ask. Thread-safe.
+/// Sends typed requests to other nodes for state that only they have, and serves their requests.
+/// Thread-safe.
 ///
-/// A question on the link is the number of its kind (4 bytes, big-endian) and its own bytes; an answer is its bytes. A node that does not know a kind, as one of an
-/// older release, refuses it.
+/// On the wire, a request is its method number (4 bytes, big-endian) followed by its payload. A
+/// response is just its payload. A node that does not know a method, such as one of an older
+/// release, rejects the request.
 public final class PeerRpc {
 
-    /// Of one question or answer.
+    /// The max size of a request or response.
     public static final int MAX_BYTES = 1 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerRpc.class);
@@ -33,12 +35,12 @@ public final class PeerRpc {
         transport.serve(this::onRequest);
     }
 
-    /// Answers one kind of question.
+    /// Handles the requests of one method.
     @FunctionalInterface
     public interface RequestHandler<Q, A> {
 
-        /// @param node who asks
-        /// @param done takes the answer, at once or later, on any thread
+        /// @param node the requesting node
+        /// @param done receives the response, immediately or later, on any thread
         void handle(int node, Q request, Consumer<A> done);
     }
 
@@ -54,17 +56,18 @@ public final class PeerRpc {
         }
     }
 
-    /// Who is who.
+    /// Returns the transport, which knows the ids of this node and its peers.
     public RpcTransport transport() {
         return transport;
     }
 
-    /// From now on `handler` is asked by others and by this node.
+    /// Registers the handler of a method, for remote and local requests.
     public <Q, A> void serve(RpcMethod<Q, A> method, RequestHandler<Q, A> handler) {
         registrations.put(method.number(), new Registration<>(method, handler));
     }
 
-    /// @param done told once, on any thread: empty if the node is not there, does not know, or said nothing for the kind's patience
+    /// @param done called once, on any thread. The result is empty if the node is unreachable, does
+    ///     not support the method, or exceeds the method's timeout
     public <Q, A> void call(int node, RpcMethod<Q, A> method, Q request, Consumer<Optional<A>> done) {
         ByteBuffer bytes = method.requestCodec().write(request);
         ByteBuffer frame =
@@ -94,7 +97,7 @@ public final class PeerRpc {
                         });
     }
 
-    /// Asks every node, this one included.
+    /// Sends the request to every node, including this one.
     public <Q, A> void callAll(RpcMethod<Q, A> method, Q request, Consumer<RpcResponses<A>> done) {
         TreeSet<Integer> pending = new TreeSet<>(transport.others());
         pending.add(transport.self());
@@ -131,7 +134,7 @@ public final class PeerRpc {
                             new IllegalArgumentException("RPC method " + number + " is not supported"))
                     : registration.handle(node, frame.slice());
         } catch (RuntimeException unreadable) {
-            // Of another release, or a mistake of ours: no reason to stop answering others.
+            // A request from another release, or a bug. Keep serving other requests.
             LOG.warn("Failed to handle an RPC request from {}", transport.displayName(node), unreadable);
             return CompletableFuture.failedFuture(unreadable);
         }

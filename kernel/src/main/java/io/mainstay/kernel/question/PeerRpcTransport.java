@@ -10,10 +10,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/// Questions as calls of one kind.
+/// Carries RPCs as [PeerCalls] of one kind.
 ///
-/// @param self raft id of this node
-/// @param members raft ids of all nodes of the cluster; without this one or with it
+/// @param self the raft id of this node
+/// @param members the raft ids of all nodes of the cluster; may or may not include this node
 public record PeerRpcTransport(
         PeerCalls calls, CallKind kind, int self, Supplier<Set<Integer>> members)
         implements RpcTransport {

@@ -2,20 +2,20 @@ package io.mainstay.kernel.question;
 
 import java.nio.ByteBuffer;
 
-/// A kind of question.
+/// Defines one RPC between nodes: its number, timeout and codecs.
 ///
-/// @param number on the link, the same in all releases; see [Numbers]
-/// @param timeoutMs how long an answer may take
-/// @param requestCodec its bytes
-/// @param responseCodec the bytes of what comes back
-/// @param <Q> what is asked
-/// @param <A> what is answered
+/// @param number identifies the method on the wire, the same in all releases; see [Numbers]
+/// @param timeoutMs the max wait for a response
+/// @param requestCodec encodes and decodes the request
+/// @param responseCodec encodes and decodes the response
+/// @param <Q> the request type
+/// @param <A> the response type
 public record RpcMethod<Q, A>(int number, long timeoutMs, Codec<Q> requestCodec, Codec<A> responseCodec) {
 
-    /// Of what a person waits for.
+    /// The timeout for requests that a user waits for.
     public static final long DEFAULT_TIMEOUT_MS = 2_000;
 
-    /// That the question was taken, without a byte.
+    /// The codec of an empty response, which only acknowledges the request.
     public static final Codec<Boolean> ACK =
             new Codec<>() {
                 @Override
@@ -29,13 +29,13 @@ public record RpcMethod<Q, A>(int number, long timeoutMs, Codec<Q> requestCodec,
                 }
             };
 
-    /// Numbers of all kinds. One that was given is never given again.
+    /// The numbers of all methods. A number is never reused.
     public static final class Numbers {
         public static final int REGISTRY_HEARTBEATS = 1;
         public static final int REGISTRY_LEASES = 2;
         public static final int REGISTRY_RELEASE = 3;
 
-        /// And the seven after it: one for each tree.
+        /// The first of eight consecutive numbers, one for each tree.
         public static final int COORDINATION_HEARTBEATS = 40;
 
         public static final int MESSAGING_STATS = 50;
@@ -55,11 +55,11 @@ public record RpcMethod<Q, A>(int number, long timeoutMs, Codec<Q> requestCodec,
         private Numbers() {}
     }
 
-    /// How a value becomes bytes and is read again.
+    /// Encodes and decodes a value.
     public interface Codec<T> {
         ByteBuffer write(T value);
 
-        /// Throws what it likes where the bytes are not its own.
+        /// Decodes a value. May throw any runtime exception for malformed input.
         T read(ByteBuffer bytes);
     }
 }

@@ -3,8 +3,8 @@ package io.mainstay.kernel.question;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
-/// What all nodes said to one question.
+/// The responses of all nodes to one request.
 ///
-/// @param byNode answers by raft id of the node, this one included
-/// @param unresponsive nodes that did not answer in time, or do not know the question
+/// @param byNode the responses by raft id, including this node's
+/// @param unresponsive the nodes that did not respond in time or do not support the method
 public record RpcResponses<A>(SortedMap<Integer, A> byNode, SortedSet<Integer> unresponsive) {}

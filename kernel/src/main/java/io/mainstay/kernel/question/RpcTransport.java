@@ -6,10 +6,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Carries [PeerRpc] to other nodes, in the order in which they are asked.
+/// Carries the requests of [PeerRpc] to other nodes, in the order in which they are sent.
 public interface RpcTransport {
 
-    /// The link of a node without others.
+    /// The transport of a node without peers.
     RpcTransport STANDALONE =
             new RpcTransport() {
                 @Override
@@ -33,29 +33,29 @@ public interface RpcTransport {
                 public void serve(Handler handler) {}
             };
 
-    /// Raft id of this node.
+    /// Returns the raft id of this node.
     int self();
 
-    /// The other nodes of the cluster, whether they can be reached or not.
+    /// Returns the other nodes of the cluster, whether or not they are reachable.
     Set<Integer> others();
 
-    /// Never blocks.
+    /// Sends a request. Never blocks.
     ///
     /// @param request at most [PeerRpc#MAX_BYTES]
-    /// @return the answer, or an exception at the latest when the time is over, on any thread
+    /// @return the response, or an exception no later than the timeout; completes on any thread
     CompletionStage<ByteBuffer> call(int node, ByteBuffer request, Duration timeout);
 
-    /// Says who answers what other nodes ask. Once.
+    /// Registers the handler for requests from other nodes. Called once.
     void serve(Handler handler);
 
-    /// Called on any thread; does not block.
+    /// Handles requests. Called on any thread; must not block.
     @FunctionalInterface
     interface Handler {
-        /// @param node who asks
+        /// @param node the requesting node
         CompletionStage<ByteBuffer> onRequest(int node, ByteBuffer request);
     }
 
-    /// Returns how logs and messages refer to a node.
+    /// Returns the name of a node for logs and messages.
     default String displayName(int node) {
         return "node " + node;
     }

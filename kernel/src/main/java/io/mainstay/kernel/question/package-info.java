@@ -1,4 +1,4 @@
-/// What nodes ask each other about state that is in no log: leases, figures, connections. Start
+/// Typed RPC between nodes, for state that is not in any log: leases, stats and connections. Start
 /// with [PeerRpc].
 @NullMarked
 package io.mainstay.kernel.question;

@@ -1,10 +1,10 @@
 package io.mainstay.kernel.timer;
 
-/// Something that is due at a time. Ordered by time, then by key.
+/// A scheduled event. Ordered by due time, then by key.
 ///
-/// @param dueMs Unix time, judged by the raft group's
-/// @param key what it is about, as a session's number; there is one timer for each time and key
-/// @param value whatever its machine wants to find with it
+/// @param dueMs Unix time, compared with the raft group's time
+/// @param key identifies the subject, such as a session id; time and key are unique together
+/// @param value arbitrary data of the owning state machine
 public record Timer(long dueMs, long key, long value) implements Comparable<Timer> {
 
     @Override

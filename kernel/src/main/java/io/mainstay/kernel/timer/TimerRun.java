@@ -11,18 +11,19 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/// Timers in their order: blocks with three longs for each, which go to the [BlockStore] when they are full.
+/// A sorted run of timers. It consists of blocks with three longs per timer, which move to the
+/// [BlockStore] when they are full.
 ///
 /// ```
 /// dueMs | key | value
 /// ```
-/// It is written from its first timer to its last and then only loses some, nearly always at its front: what is gone is marked, and a block goes with
-/// its last timer.
+/// A run is written once, in order. After that, timers are only removed, nearly always from the
+/// front. Removed timers are marked in a bitmap, and a block is freed with its last timer.
 final class TimerRun {
 
     static final int LONGS_PER_TIMER = 3;
 
-    /// Blocks that came back from the store and are kept.
+    /// The max number of blocks that stay cached after being read from the store.
     private static final int MAX_CACHED_BLOCKS = 3;
 
     private final BlockStore store;
@@ -30,7 +31,7 @@ final class TimerRun {
     private final List<Block> blocks = new ArrayList<>();
     private final ArrayDeque<Block> loaded = new ArrayDeque<>();
 
-    /// Some timers that follow each other, in the heap or the store or both.
+    /// Consecutive timers, held on the heap, in the store, or both.
     static final class Block {
         final long firstDueMs;
         final long firstKey;
@@ -39,13 +40,13 @@ final class TimerRun {
         int count;
         int removedCount;
 
-        /// All timers before are gone.
+        /// The index of the first timer that has not been removed.
         int front;
 
-        /// A bit for each timer, set when it is gone; `null` as long as all are here.
+        /// One bit per timer, set when it is removed; `null` until the first removal.
         long @Nullable [] removedBits;
 
-        /// The lowest key of a timer that is here; may be lower when `lowestIsStale`.
+        /// The lowest key of the remaining timers; only a lower bound if `lowestIsStale`.
         long lowest = Long.MAX_VALUE;
 
         boolean lowestIsStale;
@@ -60,7 +61,7 @@ final class TimerRun {
         }
     }
 
-    /// @param blockTimers timers in a block
+    /// @param blockTimers the number of timers per block
     TimerRun(BlockStore store, int blockTimers) {
         this.store = store;
         this.blockTimers = blockTimers;
@@ -74,7 +75,7 @@ final class TimerRun {
         return blocks;
     }
 
-    /// Puts a timer behind all others. Not after [#seal].
+    /// Appends a timer. Must not be called after [#seal].
     void add(long dueMs, long key, long value) {
         Block last = blocks.isEmpty() ? null : blocks.getLast();
         if (last == null || last.count == blockTimers) {
@@ -94,7 +95,7 @@ final class TimerRun {
         }
     }
 
-    /// There will be no other.
+    /// Ends the run and stores its last block.
     void seal() {
         if (!blocks.isEmpty() && blocks.getLast().count < blockTimers) {
             Block last = blocks.getLast();
@@ -122,7 +123,7 @@ final class TimerRun {
         return longs;
     }
 
-    /// Takes the timer out; `null` if it is not here.
+    /// Removes and returns a timer; `null` if it is not in this run.
     @Nullable Timer remove(long dueMs, long key) {
         int index = blockOf(dueMs, key);
         if (index < 0) {
@@ -147,7 +148,8 @@ final class TimerRun {
         return null;
     }
 
-    /// The last block that begins at the key or before; -1 if there is none.
+    /// Returns the index of the last block that starts at or before this time and key; -1 if there
+    /// is none.
     private int blockOf(long dueMs, long key) {
         int low = 0;
         int high = blocks.size() - 1;
@@ -189,7 +191,8 @@ final class TimerRun {
         }
     }
 
-    /// Moves the first timer of both to the end of `into`; false if both are empty.
+    /// Moves the earliest timer of the two runs to the end of `into`. Returns false if both are
+    /// empty.
     static boolean moveFirst(TimerRun one, TimerRun other, TimerRun into) {
         TimerRun from;
         if (one.isEmpty() || other.isEmpty()) {
@@ -224,7 +227,7 @@ final class TimerRun {
         return new Timer(longs[at * LONGS_PER_TIMER], longs[at * LONGS_PER_TIMER + 1], longs[at * LONGS_PER_TIMER + 2]);
     }
 
-    /// The lowest key of a timer that is here.
+    /// Returns the lowest key of the remaining timers.
     long lowestKey() {
         long lowest = Long.MAX_VALUE;
         for (Block block : blocks) {
@@ -248,7 +251,7 @@ final class TimerRun {
         return block.lowest;
     }
 
-    /// Shows what has a key from `from` to before `to`, in no order that means anything.
+    /// Visits the timers with keys from `from` to `to`, exclusive, in no particular order.
     void forEachInKeyRange(long from, long to, Consumer<Timer> visitor) {
         for (Block block : blocks) {
             if (lowestKey(block) >= to) {
@@ -264,7 +267,7 @@ final class TimerRun {
         }
     }
 
-    /// Nothing is left, nor in the store.
+    /// Removes all timers and frees their blocks in the store.
     void dropAll() {
         blocks.forEach(this::free);
         blocks.clear();
@@ -282,7 +285,7 @@ final class TimerRun {
         return new Cursor();
     }
 
-    /// Goes over what is here, in order. Of no use any more after a change of the run.
+    /// Iterates over the remaining timers in order. Any change to the run invalidates it.
     final class Cursor {
         private int block = -1;
         private int at;
@@ -293,7 +296,7 @@ final class TimerRun {
             advance();
         }
 
-        /// `null` at the end.
+        /// Returns the current timer, or `null` at the end.
         @Nullable Timer current() {
             return current;
         }

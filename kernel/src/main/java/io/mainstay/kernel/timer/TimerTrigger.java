@@ -8,13 +8,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Asks the log of a raft group to fire what is due, while this node leads it: a machine knows only the time of its commands, so somebody has to bring one.
+/// Proposes a command to fire due timers while this node leads the raft group. A state machine
+/// learns the time only from its commands, so the leader must supply one.
 ///
-/// One command is under way at a time. After this node has begun to lead, and after it has slept, nothing is asked for until `grace` is over: whoever should have
-/// said something meanwhile could not. Owns no thread: call [#tick] every 100 ms or so, from one.
+/// At most one command is pending. After this node becomes leader, and after a process pause,
+/// nothing is proposed until `grace` has elapsed, because clients could not report in meanwhile.
+///
+/// Owns no thread: call [#tick] about every 100 ms, from a single thread.
 public final class TimerTrigger implements RaftGroup.LeadershipListener {
 
-    /// Between two ticks; a longer pause is a sleep.
+    /// A longer gap between two ticks counts as a process pause.
     private static final long MAX_TICK_GAP_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final RaftGroup group;
@@ -25,14 +28,15 @@ public final class TimerTrigger implements RaftGroup.LeadershipListener {
     private final AtomicBoolean pending = new AtomicBoolean();
     private volatile boolean leading;
 
-    /// Of [#tick]'s thread, but for the first value after a change of leadership.
+    /// Written by the [#tick] thread, except for the first value after a leadership change.
     private volatile long graceStartNanos;
 
     private long lastTick;
 
-    /// @param grace zero where nobody has to say anything in time, as for messages that wait
-    /// @param nextDueMs asked on the group's apply thread, as [Timers#nextDueMs]
-    /// @param fire proposes the command that fires what is due at its time, and runs what it is given when that is answered, however it went
+    /// @param grace zero if no client has a deadline to meet, as with delayed messages
+    /// @param nextDueMs called on the group's apply thread; see [Timers#nextDueMs]
+    /// @param fire proposes the command that fires the timers due at its time, and runs the given
+    ///     callback once the proposal completes, whatever its outcome
     public TimerTrigger(
             RaftGroup group,
             Clock clock,

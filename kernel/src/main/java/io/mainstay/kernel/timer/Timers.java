@@ -12,27 +12,32 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
-/// The timers of a state machine, in the order of their time, however many there are and however far away. Deterministic; changed by commands, on the apply
-/// thread only.
+/// The timers of a state machine, sorted by due time, with no limit on their number or delay.
+/// Deterministic: only commands change it, on the apply thread.
 ///
-/// What came last is in a table in the heap. A full table becomes a run of level 0; the first two runs of a level are merged into one run of the next: their
-/// timers are moved, the earliest first, two with each that comes, so none waits for a long merge. A run's blocks are in the [BlockStore]. So heap is some
-/// blocks for each run and 100 bytes for each block, whatever waits; and a timer is written once for each level.
+/// It is organized like an LSM tree. New timers go into a table on the heap, and a full table
+/// becomes a run of level 0. The first two runs of a level are merged into one run of the next
+/// level. The merge is incremental: each insert moves two timers, earliest first, so no insert
+/// waits for a long merge.
+///
+/// The blocks of a run are in the [BlockStore]. Heap use is therefore a few blocks per run plus 100
+/// bytes per block, and a timer is written once per level.
 ///
 /// Invariant: a timer is in the table or in exactly one run.
 public final class Timers {
 
-    /// The same as long as there are snapshots.
+    /// The sizes of the table and the blocks. They must not change while snapshots exist.
     ///
-    /// @param table timers in the table
-    /// @param block timers in a block
+    /// @param table the number of timers in the table
+    /// @param block the number of timers in a block
     public record Sizing(int table, int block) {
 
         /// A block takes 32 KiB.
         public static final Sizing DEFAULT = new Sizing(16_384, 4_096 / TimerRun.LONGS_PER_TIMER);
     }
 
-    /// Timers that a merge moves with each that comes: so a level is merged before the next two runs of it are there.
+    /// The number of timers that a merge moves per insert. This completes a merge before the
+    /// level's next two runs exist.
     private static final int MOVES_PER_INSERT = 2;
 
     final Sizing sizing;
@@ -44,11 +49,12 @@ public final class Timers {
     static final class Level {
         final List<TimerRun> runs = new ArrayList<>();
 
-        /// What the first two runs of the level below are being merged into; it holds timers that are earlier than those that are left there.
+        /// The run into which the first two runs of the level below are being merged. Its timers
+        /// are earlier than those left in these two runs.
         @Nullable TimerRun incoming;
     }
 
-    /// @param store takes full blocks; [BlockStore#NONE] leaves all in the heap
+    /// @param store receives full blocks; [BlockStore#NONE] keeps them on the heap
     public Timers(BlockStore store) {
         this(store, Sizing.DEFAULT);
     }
@@ -58,7 +64,7 @@ public final class Timers {
         this.sizing = sizing;
     }
 
-    /// Adds a timer; there must be none of its time and key.
+    /// Adds a timer. There must be no other timer with the same time and key.
     public void add(Timer timer) {
         table.add(timer);
         merge();
@@ -114,7 +120,7 @@ public final class Timers {
         }
     }
 
-    /// Takes a timer away, because it has fired or is not wanted any more; `null` if there is none.
+    /// Removes and returns a timer that has fired or was canceled; `null` if there is none.
     public @Nullable Timer remove(long dueMs, long key) {
         Timer probe = new Timer(dueMs, key, 0);
         Timer found = table.ceiling(probe);
@@ -131,10 +137,10 @@ public final class Timers {
         return null;
     }
 
-    /// Those that are due, the earliest first. They stay until they are taken.
+    /// Returns the due timers, earliest first, without removing them.
     ///
     /// @param nowMs the raft group's time
-    /// @param max how many are wanted
+    /// @param max the max number of timers to return
     public List<Timer> due(long nowMs, int max) {
         List<Timer> due = new ArrayList<>();
         forEach(
@@ -148,7 +154,7 @@ public final class Timers {
         return due;
     }
 
-    /// When the next one is due; [Long#MAX_VALUE] if there is none.
+    /// Returns the earliest due time, or [Long#MAX_VALUE] if there is no timer.
     public long nextDueMs() {
         long[] next = {Long.MAX_VALUE};
         forEach(
@@ -170,7 +176,8 @@ public final class Timers {
         return all;
     }
 
-    /// Shows what waits, in order, until `visitor` has enough. Nothing may change meanwhile.
+    /// Visits the timers in order until `visitor` returns false. The timers must not be changed
+    /// meanwhile.
     public void forEach(Predicate<Timer> visitor) {
         List<TimerRun.Cursor> cursors = new ArrayList<>();
         for (TimerRun run : runs()) {
@@ -199,7 +206,7 @@ public final class Timers {
         }
     }
 
-    /// The lowest key of all; [Long#MAX_VALUE] if there is no timer.
+    /// Returns the lowest key, or [Long#MAX_VALUE] if there is no timer.
     public long lowestKey() {
         long lowest = Long.MAX_VALUE;
         for (Timer each : table) {
@@ -211,8 +218,8 @@ public final class Timers {
         return lowest;
     }
 
-    /// Shows what has a key from `from` to before `to`, in no order that means anything. Timers lie in the order of their times, so each block is looked at that
-    /// has a low enough key.
+    /// Visits the timers with keys from `from` to `to`, exclusive, in no particular order. Timers
+    /// are sorted by time, so this reads every block whose lowest key is below `to`.
     public void forEachInKeyRange(long from, long to, Consumer<Timer> visitor) {
         for (Timer each : table) {
             if (each.key() >= from && each.key() < to) {
@@ -222,25 +229,25 @@ public final class Timers {
         runs().forEach(run -> run.forEachInKeyRange(from, to, visitor));
     }
 
-    /// Frees the blocks of all timers; this is of no use any more.
+    /// Frees the blocks of all timers. The instance must not be used afterwards.
     public void drop() {
         runs().forEach(TimerRun::dropAll);
     }
 
-    /// Names the blocks in use, for [BlockStore#onRestored].
+    /// Visits the handles of the blocks in use, for [BlockStore#onRestored].
     public void forEachHandle(LongConsumer each) {
         runs().forEach(run -> run.forEachHandle(each));
     }
 
-    /// Writes all for [#read], as longs.
+    /// Writes all timers as longs, for [#read].
     ///
-    /// @param asHandles blocks in the store as their handles, which mean something to this member
-    ///     only; otherwise their content
+    /// @param asHandles whether stored blocks are written as handles, which are valid on this
+    ///     replica only, rather than as their content
     public void write(LongConsumer out, boolean asHandles) {
         TimersSnapshotCodec.write(this, out, asHandles);
     }
 
-    /// Reads what [#write] wrote, big-endian.
+    /// Reads the output of [#write], big-endian.
     public static Timers read(ByteBuffer in, BlockStore store, Sizing sizing) {
         return TimersSnapshotCodec.read(in, new Timers(store, sizing));
     }

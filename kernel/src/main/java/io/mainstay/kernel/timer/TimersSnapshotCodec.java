@@ -3,15 +3,15 @@ package io.mainstay.kernel.timer;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
-/// The bytes of [Timers] in a snapshot.
+/// Encodes and decodes [Timers] in a snapshot.
 ///
 /// ```
 /// table (dueMs, key, value of each), levels
 /// for each level: 1 and its incoming run, or 0 | runs
 /// for each run:   blocks
-/// for each block: dueMs and key of the first timer, timers, lowest key, marks of what is gone, handle, or 0 and its longs
+/// for each block: dueMs and key of the first timer, count, lowest key, removal bitmap, handle, or 0 and its longs
 /// ```
-/// All numbers are longs; a list has its length in front.
+/// All numbers are longs; a list is prefixed with its length.
 final class TimersSnapshotCodec {
 
     private TimersSnapshotCodec() {}
@@ -88,7 +88,7 @@ final class TimersSnapshotCodec {
             readRemovedBits(in, block);
             block.handle = in.getLong();
             if (block.handle == 0) {
-                // The last one may go on to grow.
+                // Allocate a full block, since the last one may still grow.
                 long[] longs = new long[timers.sizing.block() * TimerRun.LONGS_PER_TIMER];
                 for (int i = 0; i < block.count * TimerRun.LONGS_PER_TIMER; i++) {
                     longs[i] = in.getLong();

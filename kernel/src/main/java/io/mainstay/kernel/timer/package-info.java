@@ -1,8 +1,8 @@
-/// What is due when, for any state machine: sessions that end, messages that wait, transactions
-/// that time out, jobs. Start with [Timers].
+/// Deterministic timers for state machines: session expiry, delayed messages, transaction timeouts
+/// and jobs. Start with [Timers].
 ///
-/// Time is the group's: a machine judges by the time of the command that it applies, and whoever
-/// leads asks the log for it when something is due ([TimerTrigger]).
+/// Timers use the raft group's time. A state machine takes the time from the command that it
+/// applies, and the leader proposes a command when a timer is due ([TimerTrigger]).
 @NullMarked
 package io.mainstay.kernel.timer;
 

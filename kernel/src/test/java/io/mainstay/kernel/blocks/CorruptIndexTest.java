@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/// Files of queue indexes whose bytes are not what was written.
+/// Tests the recovery from corrupt queue index files.
 class CorruptIndexTest {
 
     private static final int BLOCKS = 264;
@@ -55,14 +55,14 @@ class CorruptIndexTest {
                 disk.replace(name, bytes);
             }
         },
-        /// With the bytes of another file, whose checksums are right.
+        /// Replaced with the content of another file, whose checksums are valid.
         REPLACED {
             @Override
             void inflict(SimDisk disk, String name, RandomGenerator random) throws IOException {
                 disk.replace(name, disk.content(name.replace("000.", "001.")));
             }
         },
-        /// Each block stands where another one belongs.
+        /// Each block is in the wrong slot.
         SHIFTED {
             @Override
             void inflict(SimDisk disk, String name, RandomGenerator random) throws IOException {
@@ -111,7 +111,7 @@ class CorruptIndexTest {
     void corruptFileIsRepairedFromItsMirror(Corruption corruption) throws IOException {
         corruption.inflict(disk, FIRST.get(0), new SplittableRandom(3));
         assertEveryBlock(restart());
-        // Whole again: now the copy may go.
+        // The file is repaired, so the mirror is no longer needed.
         disk.delete(FIRST.get(1));
         assertEveryBlock(restart());
     }
@@ -157,7 +157,7 @@ class CorruptIndexTest {
         }
     }
 
-    /// Files of a version that made no copies.
+    /// Files written by a version without mirrors.
     @Test
     void legacyFilesGetMirrors() {
         disk.delete("index/1/000000000000.copy");

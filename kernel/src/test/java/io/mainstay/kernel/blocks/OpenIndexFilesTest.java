@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// How many files of queue indexes are open.
+/// Tests the limit on open queue index files.
 class OpenIndexFilesTest {
 
     private static final int FILES = FileBlockStore.MAX_OPEN_FILES + 8;
@@ -21,7 +21,7 @@ class OpenIndexFilesTest {
     private final CountingDisk disk = new CountingDisk(new SimDisk(256L << 20));
     private final List<Long> handles = new ArrayList<>();
 
-    /// Each start begins a new file.
+    /// Each restart begins a new file.
     private void write(boolean synced) {
         for (int file = 0; file < FILES; file++) {
             FileBlockStore files = new FileBlockStore(disk, 1);
@@ -83,7 +83,7 @@ class OpenIndexFilesTest {
         }
     }
 
-    /// Knows how many of its files are open.
+    /// Counts its open files.
     private static final class CountingDisk extends ForwardingDisk {
 
         private int open;

@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Nodes that have nothing but what every cluster needs, on real disks and links: how they let each other in and out.
+/// Tests joins and removals with minimal nodes, on real disks and links.
 @Timeout(120)
 class ClusterManagerTest {
 
@@ -43,7 +43,7 @@ class ClusterManagerTest {
 
     private final List<Node> nodes = new ArrayList<>();
 
-    /// How far the clocks of all nodes are behind the true time, by which TLS judges certificates.
+    /// The lag of all node clocks behind the real time, which TLS uses to validate certificates.
     private volatile Duration clockLag = Duration.ZERO;
 
     private record Node(ClusterManager cluster, RaftGroups groups, SegmentedJournal journal)
@@ -92,7 +92,7 @@ class ClusterManagerTest {
         return node;
     }
 
-    /// Of a node whose clock shows what [#clockLag] says.
+    /// Returns a platform whose clock lags by [#clockLag].
     private Platform platform(String name) throws IOException {
         Platform real = RealPlatform.at(directory.resolve(name));
         Clock clock =
@@ -126,7 +126,7 @@ class ClusterManagerTest {
         }
     }
 
-    /// Of the authorities that the node's file names, the one that certified it first.
+    /// Returns the CAs in the node's key file, the issuing CA first.
     private List<String> trustedCas(String node) {
         try {
             String file = Files.readString(directory.resolve(node).resolve("peer.pem"));
@@ -209,7 +209,7 @@ class ClusterManagerTest {
         assertThatThrownBy(() -> start("two", null)).hasMessageContaining("--discard");
     }
 
-    /// The second of two has no vote: it takes no changes without the first.
+    /// The second of two nodes is not a voter, so it accepts no changes without the first.
     @Test
     void survivorContinuesAloneAndTheOtherNodeIsNotified() throws Exception {
         Node one = start("one", null);

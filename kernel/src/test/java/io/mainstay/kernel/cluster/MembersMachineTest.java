@@ -86,7 +86,7 @@ class MembersMachineTest {
         assertThat(machine.members().byNode()).containsOnlyKeys(1, 2);
     }
 
-    /// Ids of data directories are no secret, and who is let in gets a certificate.
+    /// Directory ids are not secret, and a node that joins gets a certificate.
     @Test
     void knownDirectoryIdStillRequiresItsToken() {
         assertRejected(apply(new Join("guess", member(0, "a"))), "unknown");

@@ -28,7 +28,7 @@ class PeerAddressBookTest {
         book.write(disk);
 
         assertThat(PeerAddressBook.read(disk)).isEqualTo(book);
-        // 0.2.0 takes each line with an equals sign for an address.
+        // 0.2.0 parses every line with an equals sign as an address.
         assertThat(Files.readAllLines(directory.resolve("peers")))
                 .filteredOn(line -> line.contains("="))
                 .containsExactlyInAnyOrder("own=a:1", "2=b:1", "3=c:1", "4=d:1", "5=e:1");

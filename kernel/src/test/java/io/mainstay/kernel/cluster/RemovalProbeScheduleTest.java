@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// When a node asks whether it was taken out.
+/// Tests when a node probes its peers for its own removal.
 class RemovalProbeScheduleTest {
 
     private final RemovalProbeSchedule schedule = new RemovalProbeSchedule();
 
-    /// At which of so many looks node 2 is asked; node 3 talks, and never is.
+    /// Returns the ticks at which node 2 is probed. Node 3 is connected and is never probed.
     private List<Integer> probedAt(int ticks, LinkState two, boolean hasLeader) {
         return IntStream.rangeClosed(1, ticks)
                 .filter(

@@ -57,14 +57,16 @@ class VoterPlanTest {
                 .toList();
     }
 
-    /// Of a cluster of `nodes` in which one is replaced, and which `more` joined since.
+    /// Returns the members of a cluster of `nodes` in which one is being replaced and `more` have
+    /// joined since.
     private static List<ClusterMember> replacing(int node, int nodes, int more) {
         List<ClusterMember> members = new ArrayList<>(members(nodes + more));
         members.set(node - 1, members.get(node - 1).withLeaving(VoterPlan.requiredRemainingNodes(nodes), false));
         return members;
     }
 
-    /// Makes one change after the other, and looks that no step takes a vote before its successor has one.
+    /// Applies changes until none is left, and checks that no step removes a voter before its
+    /// successor votes.
     private static Set<Integer> settle(
             List<ClusterMember> members, Set<Integer> down, Set<Integer> voters, int max) {
         Set<Integer> now = new TreeSet<>(voters);
@@ -108,7 +110,8 @@ class VoterPlanTest {
                 .containsExactly(1, 3, 4);
     }
 
-    /// Of a cluster in which the copies of queues of one node are to go to another.
+    /// Returns the members of a cluster in which the data replicas of one node should move to
+    /// another.
     private static List<ClusterMember> moving(int from, int to, int nodes) {
         List<ClusterMember> members = new ArrayList<>(members(nodes));
         members.set(from - 1, members.get(from - 1).with(ClusterMember.ReplicaPreference.ELSEWHERE));
@@ -165,7 +168,7 @@ class VoterPlanTest {
             Set<Integer> voters =
                     settle(members(nodes), Set.of(), Set.of(1 + random.nextInt(nodes)), max);
             int node = 1 + random.nextInt(nodes);
-            // Two voters that are left of three can decide; one that is left of one cannot.
+            // Two of three voters are a quorum; a single voter cannot be down.
             boolean down = nodes > 2 && random.nextBoolean();
             Set<Integer> then =
                     settle(replacing(node, nodes, 1), down ? Set.of(node) : Set.of(), voters, max);

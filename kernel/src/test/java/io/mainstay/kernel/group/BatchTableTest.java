@@ -16,7 +16,7 @@ class BatchTableTest {
 
     private final BatchTable table = new BatchTable();
 
-    /// The same by their last offsets.
+    /// The model: the same batches, by last offset.
     private final TreeMap<Long, BatchRef> expected = new TreeMap<>();
 
     private long end;

@@ -3,7 +3,7 @@ package io.mainstay.kernel.group;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// Tells the checker what a member's machine applies.
+/// Reports the commands that a replica's state machine applies to the checker.
 final class CheckedMachine<C, R> extends ForwardingMachine<C, R> {
 
     private final SimChecker checker;
@@ -18,7 +18,7 @@ final class CheckedMachine<C, R> extends ForwardingMachine<C, R> {
         this.group = group;
     }
 
-    /// What a command is known by.
+    /// Returns the value that identifies a command.
     static long idOf(ByteBuffer command) {
         CRC32C crc = new CRC32C();
         crc.update(command.duplicate());
@@ -47,7 +47,8 @@ final class CheckedMachine<C, R> extends ForwardingMachine<C, R> {
     @Override
     public Applied<R> apply(long offset, long timeMs, C decoded) {
         Applied<R> applied = machine.apply(offset, timeMs, decoded);
-        // Behind the change: the state that a rebuild finds is neither before nor after the entry.
+        // Throw after the change, so that a rebuild finds a state that matches neither before nor
+        // after the entry.
         member.faultInjectors.get(group).throwIfArmed(FaultInjector.Part.APPLY);
         int index = member.positions[group].next(offset);
         long digest = member.workload().isComparedAt(offset) ? machine.digest() : 0;

@@ -21,7 +21,7 @@ class CommandBatcherTest {
     private final FakeGroup group = new FakeGroup();
     private final List<String> replies = new ArrayList<>();
 
-    /// A group that answers when it is told to.
+    /// A raft group whose proposals the test completes by hand.
     private static final class FakeGroup implements RaftGroup {
         private final Deque<Proposal> inFlight = new ArrayDeque<>();
 
@@ -216,7 +216,7 @@ class CommandBatcherTest {
         Runnable first = () -> notified.add("first");
         for (int i = 0; i < 3; i++) {
             assertThat(batcher.hasCapacity(first)).isTrue();
-            // Each in a proposal of its own.
+            // Each command gets its own proposal.
             submit(batcher, new Chain(), "" + i, i == 1);
         }
         assertThat(batcher.hasCapacity(first)).isFalse();

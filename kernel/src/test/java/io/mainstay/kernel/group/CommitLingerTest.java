@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Who waits for whom at a group commit, in virtual time.
+/// Tests when commands linger for a group commit, in virtual time.
 class CommitLingerTest {
 
     private static final Duration MAX_DELAY = RaftGroups.DEFAULT_COMMIT_DELAY;
 
-    /// From one client's command to the next one's.
+    /// Time between the commands of two clients.
     private static final Duration INTERVAL = Duration.ofNanos(20_000);
 
     private final SteppedNode node =
@@ -55,9 +55,10 @@ class CommitLingerTest {
         return sent - replies.size();
     }
 
-    /// Clients that each ask again when they have their answer, one after the other; the node has a turn after every fourth.
+    /// Runs closed-loop clients that send one after the other. The node runs an iteration after
+    /// every fourth command.
     ///
-    /// @return commands for each sync
+    /// @return commands per sync
     private double load(int clients, int commands) {
         long syncs = node.journal.stats().syncs();
         int end = sent + commands;
@@ -75,7 +76,7 @@ class CommitLingerTest {
         return each;
     }
 
-    /// Twenty commands at once, again and again: then a commit waits for seventeen.
+    /// Sends repeated bursts of twenty commands, which raises the target to seventeen.
     private void trainWithBursts() {
         for (int round = 0; round < 20; round++) {
             for (int i = 0; i < 20; i++) {
@@ -86,7 +87,7 @@ class CommitLingerTest {
         assertThat(open()).isZero();
     }
 
-    /// Whether a command that comes alone has to wait for others.
+    /// Whether a single command lingers.
     private boolean lingers() {
         send(8);
         node.iterate();
@@ -151,7 +152,7 @@ class CommitLingerTest {
         assertThat(waited).isBetween(1, 5);
     }
 
-    /// Whether so many commands go without a wait.
+    /// Whether that many commands are committed without lingering.
     private boolean reachTarget(int commands) {
         for (int i = 0; i < commands; i++) {
             send(8);

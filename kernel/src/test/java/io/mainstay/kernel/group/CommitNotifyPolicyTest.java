@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/// When a follower whose clients read from it does without the news of a commit.
+/// Tests when a follower that serves reads accepts a delayed commit notification.
 class CommitNotifyPolicyTest {
 
     private final CommitNotifyPolicy policy = new CommitNotifyPolicy(GroupKind.SERVICES);

@@ -16,7 +16,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Every file of a data directory, damaged in every way: the node starts with the right state, or says in a sentence which file is damaged.
+/// Corrupts every file of a data directory in every way. The node must start with the correct
+/// state, or report which file is corrupt.
 class CorruptDirectoryTest {
 
     private static final JournalConfig JOURNAL = new JournalConfig(64 << 10, 0);
@@ -52,7 +53,7 @@ class CorruptDirectoryTest {
         assertThat(files).contains("identity").anyMatch(name -> name.endsWith(".state"));
     }
 
-    /// True if the damage was told.
+    /// Returns true if the corruption was reported.
     private boolean isReported(String file, SimDisk corrupt, String how) throws IOException {
         JournalVerifier.verify(corrupt);
         SteppedNode node;
@@ -141,7 +142,8 @@ class CorruptDirectoryTest {
                 corrupt.replace(file, bytes);
                 boolean isReported = isReported(file, corrupt, "a flipped bit at " + at);
                 reported += isReported ? 1 : 0;
-                // Outside the journal no byte is unused.
+                // Outside the journal every byte is significant, so any corruption must be
+                // reported.
                 assertThat(isReported || isJournal || isSuperseded(file))
                         .describedAs("bit at %d of %s", at, file)
                         .isTrue();
@@ -150,7 +152,7 @@ class CorruptDirectoryTest {
         assertThat(reported).isGreaterThan(50);
     }
 
-    /// A snapshot that a later one has replaced.
+    /// Whether the file belongs to a snapshot that a later one has replaced.
     private boolean isSuperseded(String file) throws IOException {
         if (!file.startsWith("snapshots")) {
             return false;

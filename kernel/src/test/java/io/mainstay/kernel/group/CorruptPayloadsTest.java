@@ -15,8 +15,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/// Bodies that are damaged on the disk, some moved and some where they were written: a start passes over what only holds bodies, serves all others, and none
-/// with a wrong byte. What the state needs is refused as ever.
+/// Tests payloads that are corrupt on disk, both relocated and in their original batch. Startup
+/// skips corrupt records that only hold payloads, serves all others, and never returns a wrong
+/// byte. It still fails if the state needs a corrupt record.
 class CorruptPayloadsTest {
 
     private static final JournalConfig JOURNAL = new JournalConfig(64 << 10, 0);
@@ -45,7 +46,7 @@ class CorruptPayloadsTest {
         assertThat(intact.groups.relocatedBytes()).isPositive();
     }
 
-    /// Found again by its text.
+    /// Returns a payload that can be located on disk by its text.
     private static byte[] payload(int number) {
         byte[] body = new byte[700];
         new SplittableRandom(number).nextBytes(body);
@@ -102,7 +103,7 @@ class CorruptPayloadsTest {
             PayloadMachine shelf = node.payloadMachines.get(GROUP);
             PayloadStore bodies = node.groups.group(GROUP).payloads();
             int unreadable = shelf.countUnreadable(bodies);
-            // Those that were moved lie together in a record.
+            // Relocated payloads share a record.
             assertThat(unreadable).as("with body %d", number).isPositive();
             assertServes(node, unreadable, "body " + number);
             assertKeepsWorking(node, unreadable);
@@ -110,7 +111,8 @@ class CorruptPayloadsTest {
         assertThat(started).isGreaterThan(PAYLOADS / 2);
     }
 
-    /// The damage is there again at the next start, and gone when its bodies are not needed any more.
+    /// Checks that the corruption persists across a restart, and disappears once its payloads are
+    /// released.
     private void assertKeepsWorking(SteppedNode node, int unreadable) throws IOException {
         node.proposeToPayloadMachine(GROUP, PayloadMachine.put(5_000, EVERYTHING, new byte[100]));
         node.settle();

@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.util.SplittableRandom;
 
-/// Bodies that are read without the record of the journal around them.
+/// Tests reading payloads directly, without their enclosing journal record.
 class DirectPayloadReadTest {
 
     private static final int GROUP = 1;
 
-    /// Around each length at which the engine takes a byte more to write it down.
+    /// Sizes around each length at which the engine's varint needs another byte.
     private static final int[] SIZES = {1, 10, 14, 15, 20, 21, 8_140, 8_149, 8_150, 1_048_500};
 
     private final SplittableRandom random = new SplittableRandom(1);
@@ -31,7 +31,7 @@ class DirectPayloadReadTest {
         node.proposeToPayloadMachine(GROUP, PayloadMachine.put(++number, Integer.MAX_VALUE, body));
     }
 
-    /// Behind this none of those before is in memory.
+    /// Evicts all earlier payloads from the cache.
     private void evictCache() {
         put(10_000);
         node.settle();

@@ -24,13 +24,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
 
-/// A directory of format 2, where a machine lived in the groups with queues, is brought to the present one, wherever that is interrupted.
+/// Upgrades a format 2 directory, which has a state machine in the data groups, to the current
+/// format, with an interruption at every possible point.
 class DirectoryUpgradeTest {
 
     private static final int OLD_GROUPS = 3;
     private static final int SERVICES = 2;
 
-    /// In format 2 the group behind the last one with queues held what did not survive a start.
+    /// In format 2 the group after the last data group held the non-durable state.
     private static final int OLD_MEMORY_GROUP = OLD_GROUPS + 1;
 
     private static final int VALUES = 70;
@@ -40,10 +41,10 @@ class DirectoryUpgradeTest {
     private final SplittableRandom random = new SplittableRandom(7);
     private final TreeMap<Integer, ValueOffsetsMachine> machines = new TreeMap<>();
 
-    /// What the old groups held.
+    /// The content of the old groups.
     private final TreeMap<Long, Long> old = new TreeMap<>();
 
-    /// One process.
+    /// One running node process.
     private final class Running {
         final SegmentedJournal journal;
         final RaftGroups groups;
@@ -115,7 +116,7 @@ class DirectoryUpgradeTest {
         }
     }
 
-    /// Values in snapshots and behind them.
+    /// Creates a directory with values both in snapshots and in the logs after them.
     private SimDisk oldDirectory() throws IOException {
         SimDisk disk = new SimDisk(64 << 20);
         fill(disk, 1_000, 0, VALUES / 2);
@@ -154,7 +155,7 @@ class DirectoryUpgradeTest {
                 .getBytes(StandardCharsets.UTF_8);
     }
 
-    /// Puts odd and even values apart.
+    /// Migrates odd and even values to separate groups.
     private static final class ByParity implements StateMigration {
         private final List<ValueOffsetsMachine> former = new ArrayList<>();
 
@@ -229,9 +230,10 @@ class DirectoryUpgradeTest {
         assertThat(stops).isGreaterThan(40);
     }
 
-    /// Upgrades a copy until so many changes of the disk were made, and looks at what is there after the next start.
+    /// Upgrades a copy, stops after the given number of disk changes, and checks the state after
+    /// the next start.
     ///
-    /// @return false if the upgrade was over before
+    /// @return false if the upgrade finished before that
     private boolean interruptUpgrade(SimDisk made, int changes, boolean powerCut, PlantedBug plant)
             throws IOException {
         SimDisk disk = made.copy();
@@ -250,7 +252,7 @@ class DirectoryUpgradeTest {
         return stopping.isStopped();
     }
 
-    /// As the test above would show it.
+    /// Plants a bug to prove that the test above would detect it.
     @Test
     void missingSyncInUpgradeIsDetected() throws IOException {
         SimDisk made = oldDirectory();

@@ -16,7 +16,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// The disk fills up under a node: what adds is refused, what frees is taken, reads go on, and all is well when there is space again.
+/// Tests a full disk: writes that use space are rejected, writes that free space and reads succeed,
+/// and the node recovers when there is space again.
 class DiskFullTest {
 
     private static final int MIB = 1 << 20;
@@ -50,7 +51,8 @@ class DiskFullTest {
     }
 
     private void fill() {
-        // A spare byte for whoever rounds; the journal looks every 50 ms, with a write.
+        // Leave a little slack for rounding. The journal checks the free space on a write, every 50
+        // ms.
         disk.setUsedByOthers(disk.usableBytes() - 1_000);
         node.clock.advance(Duration.ofMillis(50));
         node.propose(1, 99);

@@ -18,7 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The cells of one voter in `docs/durability.md`: when each level answers, and what it survives then.
+/// Tests the single-voter cells of `docs/durability.md`: when each level acknowledges, and which
+/// failures the write then survives.
 class DurabilityTest {
 
     private static final int SEEDS = Boolean.getBoolean("mainstay.long") ? 400 : 15;
@@ -90,7 +91,8 @@ class DurabilityTest {
         assertThat(last).isDone();
     }
 
-    /// Nobody waits for it, and yet a power cut takes little: the journal is synced after a while.
+    /// The journal is synced after a delay even if no caller waits, so a power failure loses
+    /// little.
     @Test
     void memoryOnlyEntriesAreSyncedAfterADelay() {
         node.settle();
@@ -124,7 +126,7 @@ class DurabilityTest {
         assertThat(node.groups.group(1).status().snapshotOffset()).isGreaterThan(before);
     }
 
-    /// The operating system has it at the moment of the answer, not a little later.
+    /// The data is in the page cache at the moment of the acknowledgement, not slightly later.
     @ParameterizedTest
     @EnumSource(names = {"QUORUM_MEMORY", "LEADER_MEMORY"})
     void crashDuringTheAcknowledgementLosesNothing(Durability level) throws IOException {
@@ -163,7 +165,7 @@ class DurabilityTest {
         assertThat(node.machines.get(1).publishedCount).isEqualTo(1);
     }
 
-    /// Answered as early as the level allows: no turn more than it takes.
+    /// Proposes commands and runs only the iterations that the level needs for the acknowledgement.
     private void proposeUntilAcknowledged(Durability level) {
         for (int i = 0; i < COMMANDS; i++) {
             CompletableFuture<ProposalOutcome> told = node.propose(1, level, i);
@@ -194,7 +196,7 @@ class DurabilityTest {
         for (int seed = 1; seed <= SEEDS; seed++) {
             long before = node.machines.get(1).publishedCount;
             proposeUntilAcknowledged(level);
-            // And something that nobody was told of.
+            // Add a write that is not acknowledged.
             node.propose(1, level, 99);
             node.groups.scheduler.drive();
             node.powerCut(seed);
@@ -204,7 +206,7 @@ class DurabilityTest {
         }
     }
 
-    /// Also the crash of an operating system: its memory is gone.
+    /// This also covers an operating system crash, which loses the page cache.
     @ParameterizedTest
     @EnumSource(names = {"QUORUM_MEMORY", "LEADER_MEMORY"})
     void powerFailureMayLoseOnlyTheLastMemoryWrites(Durability level) throws IOException {
@@ -216,7 +218,7 @@ class DurabilityTest {
             node.powerCut(seed);
             long kept = node.machines.get(1).publishedCount - before;
             lost |= kept < COMMANDS;
-            // The first ones, in order: no hole.
+            // A prefix survives, in order and without gaps.
             long digest = digestBefore - before;
             for (int i = 0; i < kept; i++) {
                 digest = digest * 31 + i;
@@ -230,7 +232,7 @@ class DurabilityTest {
         return node.machines.get(1).digest();
     }
 
-    /// One voter has one disk: nothing is left, and the node does not pretend to be the old one.
+    /// A sole voter has one disk: nothing is left, and the node does not reuse its old identity.
     @Test
     void lostDiskLosesEverythingAndChangesTheNodeIdentity() throws IOException {
         for (Durability level : Durability.values()) {
@@ -263,7 +265,7 @@ class DurabilityTest {
     @Test
     void backpressureAlsoAppliesToWeakLevels() {
         ProposalOutcome rejected = null;
-        // Nothing is applied meanwhile: 16 MiB under way are the most.
+        // Nothing is applied meanwhile, and at most 16 MiB may be pending.
         for (int i = 0; i < 400 && rejected == null; i++) {
             CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
             node.groups

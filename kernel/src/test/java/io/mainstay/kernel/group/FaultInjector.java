@@ -2,7 +2,7 @@ package io.mainstay.kernel.group;
 
 import org.jspecify.annotations.Nullable;
 
-/// Makes one part of a group throw once.
+/// Makes one component of a raft group throw once.
 final class FaultInjector {
 
     enum Part {
@@ -18,7 +18,7 @@ final class FaultInjector {
     private final Runnable onThrow;
     private volatile @Nullable Part armed;
 
-    /// @param onThrow each time when something was made to throw
+    /// @param onThrow runs each time a fault is injected
     FaultInjector(Runnable onThrow) {
         this.onThrow = onThrow;
     }

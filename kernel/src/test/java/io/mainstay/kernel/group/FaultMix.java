@@ -2,10 +2,11 @@ package io.mainstay.kernel.group;
 
 import java.util.function.Consumer;
 
-/// Which faults a simulation meets and how often. Times are simulated milliseconds; a mean of 0 means never.
+/// The faults that a simulation injects, and their rates. Times are simulated milliseconds; a mean
+/// of 0 means never.
 public final class FaultMix {
 
-    /// How long faults go on before everything heals.
+    /// Duration of the fault phase, after which everything heals.
     int chaosMs = 8_000;
 
     /// Mean time between two operations of a group's clients.
@@ -14,10 +15,11 @@ public final class FaultMix {
     /// Share of reads among operations.
     double readShare = 0.2;
 
-    /// Share of commands that are submitted at any member, whoever leads.
+    /// Share of commands that are submitted at any replica and forwarded to the leader.
     double submitShare = 0.4;
 
-    /// Share of commands that are content with the leader's memory, beside those that are by chance.
+    /// Share of commands with the durability `LEADER_MEMORY`, in addition to those that get it at
+    /// random.
     double memoryShare;
 
     /// Share of frames that are lost.
@@ -29,22 +31,22 @@ public final class FaultMix {
     /// The longest delay of a slow frame; one in eight is slow.
     double delayMs = 20;
 
-    /// Mean time between two cuts of the network.
+    /// Mean time between two network partitions.
     int partitionMs = 900;
 
-    /// Mean time between two ends of connections that are opened again at once.
+    /// Mean time between two disconnects with an immediate reconnect.
     int disconnectMs = 500;
 
-    /// After which the engine gives a request up that nobody answers.
+    /// The engine's request timeout.
     int requestMs = 200;
 
     /// The node, if any, whose raft engine is older than that of the others.
     int olderNode;
 
-    /// One of the nodes is not there before everything heals.
+    /// Whether one node is down until everything heals.
     boolean oneNodeDown;
 
-    /// Mean time between two ends of a process.
+    /// Mean time between two process kills.
     int killMs = 3_000;
 
     /// Mean time between two power cuts of one node.
@@ -61,39 +63,42 @@ public final class FaultMix {
     /// The longest ordinary sync.
     double syncMs = 2;
 
-    /// Drivers of several nodes sync by themselves at every second turn, as a lone one always does. Such a sync takes no time, so a fault finds less that is not synced.
+    /// Whether drivers in a multi-node cluster sync inline in every second iteration, as a
+    /// standalone driver always does. An inline sync takes no time, so faults hit less unsynced
+    /// data.
     boolean driversSync;
 
     /// Mean time between two resignations of a leader.
     int resignMs = 4_000;
 
-    /// Mean time between two exceptions in a part of one node's group.
+    /// Mean time between two injected exceptions in a group of one node.
     int throwMs = 1_500;
 
-    /// How many nodes found the cluster; the others join it. 0 for all of them.
+    /// Number of nodes that bootstrap the cluster; the others join it. 0 means all.
     int bootstrapNodes;
 
     /// Mean time between two changes of the voters of a group.
     int votersMs;
 
-    /// When one of the nodes is gone for good, and the last one takes its place; 0: never.
+    /// The time at which one node is lost permanently and the last node replaces it; 0 means never.
     int nodeLossMs;
 
-    /// How far a node's clock is off at the beginning, and how far it jumps now and then.
+    /// The initial skew of a node's clock, and the size of its occasional jumps.
     int clockSkewMs = 60_000;
 
     int clockJumpMs = 5_000;
 
-    /// Share of changes of term after which the node's power is cut within a moment.
+    /// Share of term changes that are immediately followed by a power cut of the node.
     double powerCutAfterVoteShare;
 
-    /// Bytes of a segment of the journal: no record is larger.
+    /// Size of a journal segment; no record is larger.
     int segmentBytes = 64 << 10;
 
-    /// Bytes of commands under way that a group takes.
+    /// Max pending command bytes of a group.
     int maxPendingBytes = 1 << 20;
 
-    /// Bytes of log after which a group takes a snapshot, half to one and a half times as many.
+    /// Log bytes after which a group takes a snapshot, randomized between 0.5 and 1.5 times this
+    /// value.
     int snapshotBytes = 20_000;
 
     /// Payload bytes in one entry of a large command.
@@ -101,19 +106,19 @@ public final class FaultMix {
 
     private FaultMix() {}
 
-    /// Everything at once.
+    /// Returns a mix with all faults.
     public static FaultMix allFaults() {
         return new FaultMix();
     }
 
-    /// Everything at once, but for what `change` sets.
+    /// Returns a mix with all faults, adjusted by `change`.
     static FaultMix allFaultsWith(Consumer<FaultMix> change) {
         FaultMix mix = new FaultMix();
         change.accept(mix);
         return mix;
     }
 
-    /// Everything at once, with clocks that somebody looks after and room for large entries.
+    /// Returns a mix with all faults, but with synchronized clocks and space for large entries.
     ///
     /// @param opMs mean time between two operations of a group's own clients
     public static FaultMix withGoodClocks(int chaosMs, int opMs) {
@@ -128,9 +133,9 @@ public final class FaultMix {
                 });
     }
 
-    /// Leaders resign and are followed by others; all else is well.
+    /// Returns a mix whose only faults are leader resignations.
     ///
-    /// @param resignMs mean time between two of them
+    /// @param resignMs mean time between two resignations
     public static FaultMix onlyNewLeaders(int chaosMs, int resignMs) {
         return allFaultsWith(
                 mix -> {
@@ -150,7 +155,7 @@ public final class FaultMix {
                 });
     }
 
-    /// No faults any more; what the members were configured with stays.
+    /// Stops all faults. The nodes' configuration is unchanged.
     void heal() {
         loss = 0;
         duplicates = 0;

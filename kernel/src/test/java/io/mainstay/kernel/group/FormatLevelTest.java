@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// What a later release wrote, and what an earlier one did.
+/// Tests data written by later and by earlier releases.
 class FormatLevelTest {
 
     private static final int LATER = FormatLevel.NEWEST + 1;
@@ -70,7 +70,7 @@ class FormatLevelTest {
         assertThat(node.machines.get(1).publishedCount).isEqualTo(2);
     }
 
-    /// Who goes back to the release before reads the snapshots of the later one.
+    /// A node that is downgraded must be able to read the later release's snapshots.
     @Test
     void snapshotOmitsStateMachinesAboveTheClusterLevel() {
         StateMachineSet machines = new StateMachineSet(List.of(new ProbeMachine(), new NewestLevelMachine()));
@@ -93,7 +93,7 @@ class FormatLevelTest {
         return copy;
     }
 
-    /// A machine that came with the newest level.
+    /// A state machine that was introduced with the newest level.
     private static final class NewestLevelMachine extends ForwardingMachine<Long, Long> {
         NewestLevelMachine() {
             super(new ProbeMachine());

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// A journal that hands everything on; a planted bug overrides what it breaks.
+/// Delegates to another journal, so that a planted bug can override single methods.
 class ForwardingJournal implements Journal {
 
     private final Journal journal;

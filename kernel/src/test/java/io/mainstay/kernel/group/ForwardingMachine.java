@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// Does what another machine does: a test overrides what is to differ.
+/// Delegates to another state machine, so that a test can override single methods.
 public class ForwardingMachine<C, R> implements StateMachine<C, R> {
 
     protected final StateMachine<C, R> machine;

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
-/// A group that is fenced comes back in the running process, and the others do not notice.
+/// Tests that a fenced group is rebuilt in the running process without affecting the other groups.
 @ResourceLock(QuietLog.LOG)
 class GroupRebuilderTest {
 
@@ -77,7 +77,7 @@ class GroupRebuilderTest {
         node.advance(INITIAL_BACKOFF);
         assertThat(node.role(1)).isEqualTo(Role.LEADER);
         assertThat(node.groups.group(1).status().rebuilds()).isEqualTo(1);
-        // What was unknown had happened.
+        // The proposal with the unknown outcome was applied.
         assertThat(node.machines.get(1).publishedCount).isEqualTo(11);
         apply(1, 5);
         apply(2, 3);

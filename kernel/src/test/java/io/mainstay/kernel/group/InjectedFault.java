@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-/// A failure that a test wants: the group is fenced and rebuilt, nothing else happens.
+/// An exception that a test injects. The group is fenced and rebuilt, with no other effect.
 final class InjectedFault extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 
-/// Where the bodies of a replayed journal are.
+/// Tests the addresses of payloads after a journal replay.
 class JournalPayloadStoreTest {
 
     private static final int ENTRY_BYTES = 100;
@@ -35,11 +35,11 @@ class JournalPayloadStoreTest {
         payloads.onRestored(2, 700);
         assertThat(payloads.oldestPosition(-1)).isNotNegative();
         assertThatThrownBy(() -> payloads.read(400, 10)).isInstanceOf(IOException.class);
-        // What the snapshot contains ends at its address.
+        // The snapshot's entries end at this address.
         assertThatThrownBy(() -> payloads.read(700, 10)).isInstanceOf(IOException.class);
     }
 
-    /// A power cut took the end of the log, and the snapshot that another member sent was durable already.
+    /// A power cut lost the end of the log after another replica's snapshot was already durable.
     @Test
     void logThatEndsBeforeItsSnapshotYieldsNoAddresses() {
         replay(0);

@@ -9,8 +9,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/// Nodes, mostly three, with four raft groups in one thread and virtual time: the kernel of production on simulated disks, clocks and links that
-/// fail as real ones do, and what must hold checked after every event. The same seed is the same run, in every JVM.
+/// A deterministic simulation of a cluster, usually three nodes with four raft groups, on one
+/// thread in virtual time. The production kernel runs on simulated disks, clocks and links with
+/// realistic faults, and the invariants are checked after every event. A seed gives the same run in
+/// every JVM.
 public final class KernelSimulation {
 
     private static final int GROUPS = 4;
@@ -54,14 +56,14 @@ public final class KernelSimulation {
         return new SplittableRandom(random.nextLong());
     }
 
-    /// What a run was.
+    /// The summary of a run.
     ///
     /// @param trace digest of all events: the same for the same seed
     record Report(long seed, long trace, long events, long simulatedMs, SimChecker.Counts counts) {}
 
     /// Runs one seed to its end.
     ///
-    /// @throws SimulationFailure if something happened that must not
+    /// @throws SimulationFailure if an invariant is violated
     static Report run(long seed, int nodes, FaultMix mix, SimWorkload workload, PlantedBug plant) {
         KernelSimulation simulation = new KernelSimulation(seed, nodes, mix, workload, plant);
         try (QuietLog quiet = new QuietLog()) {
@@ -101,7 +103,7 @@ public final class KernelSimulation {
         }
         long end = mix.chaosMs * SimScheduler.MS;
         while (scheduler.step(end)) {
-            // Each event checks what it touches.
+            // Each event checks the invariants that it affects.
         }
         heal();
         converge(scheduler.now() + CONVERGENCE_TIMEOUT_NANOS);
@@ -172,7 +174,8 @@ public final class KernelSimulation {
         void run() throws IOException;
     }
 
-    /// Some groups go to whoever is next, which is to have everything by then, others to whoever has most.
+    /// Resigns leaderships: some to the next node, which must catch up first, and others to the
+    /// voter with the longest log.
     private void resign() {
         SimNode member = randomNode();
         int group = random.nextInt(GROUPS);
@@ -195,7 +198,7 @@ public final class KernelSimulation {
         }
     }
 
-    /// As an operator's orders: one voter more or less, never none.
+    /// Adds or removes one voter, as an operator would. Never removes the last one.
     private void changeVoters() {
         int group = random.nextInt(GROUPS);
         int node = 1 + random.nextInt(nodes);
@@ -243,7 +246,7 @@ public final class KernelSimulation {
         while (scheduler.now() < limit) {
             long until = Math.min(limit, scheduler.now() + 20 * SimScheduler.MS);
             while (scheduler.step(until)) {
-                // As above.
+                // Each event checks the invariants that it affects.
             }
             boolean all = true;
             for (SimClients group : clients) {

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// Large commands under every fault: each is applied whole and once or not at all, a rejected one
-/// never, and every chunk of a body survives relocation and snapshot transfer. Chunks are small
+/// never, and every chunk of a payload survives relocation and snapshot transfer. Chunks are small
 /// here, so that faults often fall between them.
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(value = QuietLog.LOG, mode = ResourceAccessMode.READ)
@@ -78,7 +78,7 @@ class LargeCommandSimulationTest {
         return FaultMix.allFaultsWith(change.andThen(mix -> mix.chunkBytes = CHUNK_BYTES));
     }
 
-    /// A planted bug: names only bodies that begin in the range.
+    /// A planted bug: reports only payloads that start in the range.
     private static final class StartOnlyMachine extends ForwardingMachine<PayloadMachine.Command, Long> {
 
         StartOnlyMachine() {

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// A machine that remembers how many commands it saw, in which order and when.
+/// A workload whose state machine records the number, order and timestamps of its commands.
 public final class LedgerWorkload implements SimWorkload {
 
     @Override

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// A machine that is gone for good with its disk, and the last node of the simulation, which takes its place: voters change as [VoterPlan] wants it, whatever else fails.
+/// Simulates the permanent loss of a node with its disk, and its replacement by the simulation's
+/// last node. The voters change as [VoterPlan] decides, despite all other faults.
 final class NodeLossScenario {
 
     private static final int VOTERS = 3;
@@ -19,7 +20,7 @@ final class NodeLossScenario {
 
     private final KernelSimulation simulation;
 
-    /// 0 while all are there.
+    /// The id of the lost node; 0 until it is lost.
     private int node;
 
     NodeLossScenario(KernelSimulation simulation) {
@@ -30,10 +31,10 @@ final class NodeLossScenario {
         return id == node;
     }
 
-    /// Brings the cluster to three voters, and one of them to its end.
+    /// Grows the cluster to three voters, then destroys one of them.
     ///
-    /// @param id of that one
-    /// @param atNanos at the earliest
+    /// @param id the node to destroy
+    /// @param atNanos the earliest time for that
     void schedule(int id, long atNanos) {
         simulation.scheduler.schedule(POLL_NANOS, () -> poll(id, atNanos));
     }
@@ -56,7 +57,7 @@ final class NodeLossScenario {
         }
     }
 
-    /// Whether all nodes are up and know of so many voters of each group.
+    /// Whether all nodes are up and see that many voters in each group.
     private boolean allNodesSeeVoters(int voters) {
         for (int id = 1; id <= simulation.nodes; id++) {
             SimNode member = simulation.node(id);
@@ -112,7 +113,7 @@ final class NodeLossScenario {
         return up;
     }
 
-    /// Nobody counts on its vote any more, as all know that live.
+    /// Whether all surviving nodes know that the lost node is no longer a voter.
     boolean isReplaced() {
         if (node == 0) {
             return false;

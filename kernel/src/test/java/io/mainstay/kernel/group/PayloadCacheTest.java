@@ -67,7 +67,7 @@ class PayloadCacheTest {
             add(1);
             cache.evict(all.getLast());
         }
-        // A place takes some bytes until the one in front of it is gone.
+        // An evicted extent counts its overhead until the one in front of it is removed.
         assertThat(cached()).isEmpty();
         add(10);
         assertThat(cached()).hasSize(10);

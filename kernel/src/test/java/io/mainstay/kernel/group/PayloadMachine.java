@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/// Keeps the places of its commands' bodies until they are taken away, some soon and some late; knows whether what is read there is what was put.
+/// A test state machine that retains the addresses of its commands' payloads until they are
+/// removed, some early and some late. It verifies that a read returns the bytes that were put.
 ///
 /// ```
-/// put   number (8) | 1 (1) | most (4) | body
-/// take  number (8) | 2 (1) | padding
-/// head of a large put:  number (8) | most (4) | checksum of the body (4)
+/// put     number (8) | 1 (1) | maxItems (4) | payload
+/// remove  number (8) | 2 (1) | padding
+/// head of a large put:  number (8) | maxItems (4) | checksum of the payload (4)
 /// ```
 final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long> {
 
@@ -23,7 +24,7 @@ final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long>
     private record Item(long address, int bytes, int crc) {}
 
     sealed interface Command {
-        /// @param maxItems more than so many are not kept: then one of them goes
+        /// @param maxItems max payloads to retain; beyond that, one is removed
         record Put(long number, int maxItems, long address, int bytes, int crc) implements Command {}
 
         record Remove(long number) implements Command {}
@@ -118,14 +119,14 @@ final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long>
         return Applied.of((long) items.size());
     }
 
-    /// Mostly one of the younger half: the others become old.
+    /// Usually removes one of the newer half, so that the others grow old.
     private void removeOne(int chance) {
         List<Long> numbers = new ArrayList<>(items.keySet());
         int half = chance % 16 == 0 ? 0 : numbers.size() / 2;
         items.remove(numbers.get(half + (chance >>> 8) % (numbers.size() - half)));
     }
 
-    /// How many bodies cannot be read; the others are what was put there.
+    /// Returns the number of unreadable payloads, and verifies the others.
     int countUnreadable(PayloadStore payloads) {
         int unreadable = 0;
         for (Item item : items.values()) {
@@ -139,7 +140,8 @@ final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long>
         return unreadable;
     }
 
-    /// How many bodies can be copied by themselves; they are what was put there.
+    /// Returns the number of payloads that can be read without their whole record, and verifies
+    /// them.
     int countDirectlyReadable(PayloadStore payloads) {
         int copied = 0;
         for (Item item : items.values()) {
@@ -161,9 +163,9 @@ final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long>
         return items.containsKey(number);
     }
 
-    /// Reads every body.
+    /// Reads every payload.
     ///
-    /// @throws SimulationFailure if one is not what was put there
+    /// @throws SimulationFailure if one differs from what was put
     void check(PayloadStore payloads, String where) {
         items.forEach(
                 (number, item) -> {

@@ -20,17 +20,17 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
-/// Bodies that are needed long do not hold the journal, and survive their moves.
+/// Tests that long-lived payloads do not retain the journal, and survive their relocation.
 class PayloadRelocationTest {
 
     private static final int GROUP = 1;
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final int DISK_BYTES = 64 << 20;
 
-    /// Bodies may hold 80 KB of the journal back, beside three times what they are.
+    /// Payloads may retain 80 KB of the journal, beyond three times their size.
     private static final int SNAPSHOT_BYTES = 20_000;
 
-    /// 80 KB and a log of 20 KB or two, in segments of 64 KiB, and what one move has under way.
+    /// 80 KB plus one or two logs of 20 KB, in segments of 64 KiB, plus one relocation in progress.
     private static final int MAX_SEGMENTS = 6;
 
     private static final int EVERYTHING = Integer.MAX_VALUE;
@@ -57,7 +57,7 @@ class PayloadRelocationTest {
         return node.proposeToPayloadMachine(GROUP, PayloadMachine.put(number, EVERYTHING, payload(bytes)));
     }
 
-    /// Others come and go, in the same group and in another one.
+    /// Writes and releases short-lived payloads, in the same group and in another one.
     private void writeTransientPayloads(int kibibytes) {
         for (int i = 0; i < kibibytes; i++) {
             int group = 1 + i % 2;
@@ -149,7 +149,8 @@ class PayloadRelocationTest {
         assertThat(segments()).isLessThanOrEqualTo(MAX_SEGMENTS);
     }
 
-    /// The threads take their turns by chance, and the current or the process ends at any moment: what was acknowledged is there, byte for byte.
+    /// The threads run in random order, with a power cut or a crash at any moment. Every
+    /// acknowledged payload survives byte for byte.
     @ParameterizedTest
     @ValueSource(longs = {1, 7, 8, 9, 10})
     void crashAtAnyMomentLosesNoPayload(long seed) throws IOException {
@@ -191,7 +192,7 @@ class PayloadRelocationTest {
             put(i, 3_000);
         }
         node.settle();
-        // Nothing may be added, and a move of what is mostly needed would add.
+        // Writes that use space are rejected, and relocating mostly live payloads would use space.
         disk.setUsedByOthers(disk.usableBytes() - 15 * SEGMENT_BYTES);
         for (int i = 0; i < 2_000; i++) {
             Proposal freeing = new Proposal(Durability.QUORUM_FSYNC, outcome -> {});
@@ -215,7 +216,7 @@ class PayloadRelocationTest {
     void corruptPayloadIsReportedAndRetainedButNeverServed() throws IOException {
         byte[] damaged = payload(2_000);
         node.proposeToPayloadMachine(GROUP, PayloadMachine.put(1, EVERYTHING, damaged));
-        // Out of the memory of what came last, which a new process has not.
+        // Push it out of the cache of recent batches, which a new process would not have.
         writeTransientPayloads(100);
         node.kill();
         String name = flip(damaged);
@@ -223,14 +224,14 @@ class PayloadRelocationTest {
         assertThat(node.role(GROUP)).isEqualTo(RaftGroup.Role.LEADER);
         assertThatThrownBy(this::check).hasMessageContaining(name).hasMessageContaining("corrupt");
         assertThat(segments()).isGreaterThan(MAX_SEGMENTS);
-        // Its queue is purged: it holds nothing any more.
+        // Release the payload, as a queue purge does: it retains nothing any more.
         node.proposeToPayloadMachine(GROUP, PayloadMachine.remove(1));
         node.advance(Duration.ofSeconds(31));
         writeTransientPayloads(700);
         assertThat(segments()).isLessThanOrEqualTo(MAX_SEGMENTS);
     }
 
-    /// Changes a bit of the body where it lies, and returns the file.
+    /// Flips a bit of the payload on disk, and returns the file name.
     private String flip(byte[] payload) throws IOException {
         for (String name : disk.list("journal")) {
             byte[] bytes = disk.content("journal/" + name);

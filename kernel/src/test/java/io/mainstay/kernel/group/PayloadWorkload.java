@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Commands whose bodies are read again, some long after others that came later are gone.
+/// A workload whose payloads are read again, some long after newer ones were released.
 final class PayloadWorkload implements SimWorkload {
 
     private static final int MAX_RETAINED = 10;

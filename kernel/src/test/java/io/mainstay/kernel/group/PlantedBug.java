@@ -4,7 +4,8 @@ import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Disk;
 
-/// Where a test plants a bug: each part of a node may be replaced by a broken one. This one plants none.
+/// Hooks through which a test replaces components of a node with buggy ones. This base class plants
+/// no bug.
 class PlantedBug {
 
     static final PlantedBug NONE = new PlantedBug();
@@ -13,7 +14,7 @@ class PlantedBug {
         return new HoldRules();
     }
 
-    /// Whether a new node looks for those that are there, if it is told to.
+    /// Whether a new node joins the existing cluster, given whether it is configured to.
     boolean joins(boolean configured) {
         return configured;
     }

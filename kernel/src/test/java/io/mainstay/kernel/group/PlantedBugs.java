@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 
-/// Bugs for the simulation to find.
+/// The catalog of bugs that the simulation must detect.
 final class PlantedBugs {
 
     private PlantedBugs() {}
@@ -367,7 +367,7 @@ final class PlantedBugs {
                         });
     }
 
-    /// The drive says that it has synced, and has not.
+    /// The drive reports a successful sync without syncing.
     static PlantedBug diskThatLies() {
         return new PlantedBug() {
             @Override

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// The simulation finds what it is there to find: each bug within its own number of seeds, under the faults that are aimed at it. The same
-/// seeds under the same faults without the bug are green, so what was found is the bug.
+/// Proves that the simulation detects each planted bug within its seed budget, under faults that
+/// target it. The same seeds and faults pass without the bug, so the failure is caused by the bug.
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(value = QuietLog.LOG, mode = ResourceAccessMode.READ)
 class PlantedBugsTest {
@@ -57,7 +57,8 @@ class PlantedBugsTest {
                 });
     }
 
-    /// All lose power while one follower alone has synced an entry: the leader's disk stalls, and the other follower is cut off or stalls, too.
+    /// All nodes lose power while only one follower has synced an entry: the leader's disk stalls,
+    /// and the other follower is partitioned or stalls too.
     private static FaultMix memoryOfSlowDisks() {
         return FaultMix.allFaultsWith(
                 mix -> {
@@ -91,7 +92,7 @@ class PlantedBugsTest {
                 });
     }
 
-    /// As [#votes], with votes that are long under way to the disk.
+    /// Like [#votes], but votes take long to reach the disk.
     private static FaultMix votesOnSlowDisks() {
         FaultMix mix = votes();
         mix.syncMs = 10;
@@ -106,7 +107,7 @@ class PlantedBugsTest {
                 });
     }
 
-    /// Leaders that are cut off with entries of their own, and few snapshots that would replace those.
+    /// Isolated leaders with unreplicated entries, and few snapshots that would replace those.
     private static FaultMix divergentLogs() {
         return FaultMix.allFaultsWith(
                 mix -> {
@@ -125,7 +126,7 @@ class PlantedBugsTest {
                 });
     }
 
-    /// Nodes that pass commands on while leaders change, and seldom need a snapshot.
+    /// Nodes that forward proposals during leader changes, and seldom need a snapshot.
     private static FaultMix forwarding() {
         return FaultMix.allFaultsWith(
                 mix -> {
@@ -137,7 +138,7 @@ class PlantedBugsTest {
                 });
     }
 
-    /// One node begins, and the others join it.
+    /// One node bootstraps the cluster, and the others join it.
     private static FaultMix joining() {
         return FaultMix.allFaultsWith(
                 mix -> {
@@ -220,7 +221,7 @@ class PlantedBugsTest {
     @ParameterizedTest
     @EnumSource
     void isDetected(Bug bug) {
-        // To try one of them.
+        // The property selects a single bug.
         assumeTrue(bug.name().matches(System.getProperty("mainstay.bug", ".*")));
         int first = LONG ? 1 : FIRST_SEEDS.getOrDefault(bug, 1);
         for (int tried = 0; tried < bug.seeds; tried++) {

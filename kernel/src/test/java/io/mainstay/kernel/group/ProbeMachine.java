@@ -2,7 +2,7 @@ package io.mainstay.kernel.group;
 
 import java.nio.ByteBuffer;
 
-/// Remembers how many commands it was given, and a digest of them in order.
+/// A test state machine that counts its commands and keeps an order-sensitive digest of them.
 final class ProbeMachine implements StateMachine<Long, Long> {
 
     final FaultInjector faultInjector = new FaultInjector(() -> {});
@@ -15,7 +15,7 @@ final class ProbeMachine implements StateMachine<Long, Long> {
     /// The checksum of the last command if it was a large one.
     volatile long largeCommandChecksum;
 
-    /// Bytes by which snapshots are larger than they need to be.
+    /// Padding bytes that are added to each snapshot.
     int snapshotPadding;
 
     @Override
@@ -23,7 +23,7 @@ final class ProbeMachine implements StateMachine<Long, Long> {
         return MachineId.PROBE;
     }
 
-    /// The highest level that it knows.
+    /// The highest format level that it supports.
     int supportedLevel = FormatLevel.NEWEST;
 
     @Override
@@ -36,7 +36,7 @@ final class ProbeMachine implements StateMachine<Long, Long> {
         return command.getLong();
     }
 
-    /// All but negative ones.
+    /// All commands except negative values are cheap.
     @Override
     public boolean isCheapToApply(ByteBuffer command) {
         return command.getLong(command.position()) >= 0;

@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/// SIGKILL of a real process on a real disk: each level, the weakest too, keeps what it has answered.
+/// Sends SIGKILL to a real process on a real disk: acknowledged writes survive at every durability
+/// level, even the weakest.
 class ProcessKillTest {
 
     private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 15 : 2;
@@ -63,13 +64,13 @@ class ProcessKillTest {
         List<String> lines = new ArrayList<>();
         try (BufferedReader out = process.inputReader()) {
             for (String line = out.readLine(); line != null; line = out.readLine()) {
-                // The log of the process goes the same way.
+                // The process logs to the same stream.
                 if (line.matches("Applied|Accepted|Rejected|Unknown")) {
                     lines.add(line);
                 }
                 if (lines.size() == wanted) {
-                    // Not the process's own: that closes the stream, and answers that are in it
-                    // count.
+                    // Not `Process.destroyForcibly`, which closes the stream: the outcomes still
+                    // buffered in it count.
                     process.toHandle().destroyForcibly();
                 }
             }

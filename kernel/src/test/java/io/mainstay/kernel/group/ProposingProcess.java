@@ -12,7 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 
-/// A node's kernel on a real disk that proposes for ever and prints a line for each answer, until it is killed.
+/// A kernel process on a real disk that proposes commands and prints a line for each outcome, until
+/// it is killed.
 final class ProposingProcess {
 
     static final JournalConfig JOURNAL = new JournalConfig(1 << 20, 0);

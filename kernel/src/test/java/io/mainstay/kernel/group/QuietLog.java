@@ -5,8 +5,9 @@ import ch.qos.logback.classic.Logger;
 
 import org.slf4j.LoggerFactory;
 
-/// Nothing is logged while a simulation runs: faults are what is asked for there, and what they make the nodes say is of no interest. Several may run at a time; a test that reads
-/// the log has the resource [#LOG] for itself.
+/// Suppresses logging while a simulation runs, since its faults are intended and their log lines
+/// are noise. Several may be open at a time. A test that reads the log must lock the resource
+/// [#LOG] exclusively.
 final class QuietLog implements AutoCloseable {
 
     static final String LOG = "the log";
@@ -24,7 +25,8 @@ final class QuietLog implements AutoCloseable {
         }
     }
 
-    /// There is another one as long as a different thread begins to log.
+    /// Returns the root logger. The factory returns a substitute while another thread initializes
+    /// logging.
     private static Logger root() {
         while (true) {
             if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof Logger root) {

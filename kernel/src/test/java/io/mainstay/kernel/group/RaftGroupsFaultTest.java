@@ -23,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/// One voter when a clock, a machine, a callback or a neighbour misbehaves: everybody who waits is answered.
+/// Tests a sole voter with a faulty clock, state machine, callback or neighboring group: every
+/// pending request gets an outcome.
 class RaftGroupsFaultTest {
 
     private static final int MIB = 1 << 20;
@@ -129,7 +130,7 @@ class RaftGroupsFaultTest {
         assertThat(get(read)).isInstanceOf(ProposalOutcome.Rejected.class);
     }
 
-    /// Under load on real threads: one machine throws in the middle, three others never do.
+    /// Runs under load on real threads: one state machine throws midway, the other three never do.
     @Test
     void groupIsRebuiltUnderLoadWithoutDataLoss() throws Exception {
         open();
@@ -185,10 +186,10 @@ class RaftGroupsFaultTest {
                                 lostOn.complete(Thread.currentThread().getName());
                             }
                         });
-        // Who is added when it is gone already hears neither.
+        // A listener that is added after leadership was lost gets neither event.
         gained.get(60, TimeUnit.SECONDS);
         get(propose(2, Long.MIN_VALUE, 0));
-        // Whichever of them applied it.
+        // Either of these threads may have applied it.
         assertThat(lostOn.get(60, TimeUnit.SECONDS))
                 .isIn("mainstay-apply", "mainstay-sync", "mainstay-driver");
     }
@@ -217,7 +218,7 @@ class RaftGroupsFaultTest {
                 .isInstanceOf(ExecutionException.class);
     }
 
-    /// Groups 0, 2 and 3 have nothing to do while group 1 writes ten segments.
+    /// Groups 0, 2 and 3 are idle while group 1 writes ten segments.
     @Test
     void idleGroupsDoNotRetainTheSegmentsOfABusyOne() throws Exception {
         config = new RaftGroupsConfig(1, 3, 8L * MIB, Duration.ofHours(1), 32L << 20);
@@ -238,7 +239,7 @@ class RaftGroupsFaultTest {
         Awaitility.await().atMost(Duration.ofSeconds(60)).until(condition);
     }
 
-    /// The real clock, set wrong by a person.
+    /// The real clock, with an offset as if an operator had set it wrong.
     private static final class ShiftedClock implements Clock {
         volatile long shiftMs;
 

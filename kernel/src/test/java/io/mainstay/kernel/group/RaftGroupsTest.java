@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/// One voter on a real disk: what was acknowledged is there after every kind of start.
+/// Tests a sole voter on a real disk: acknowledged writes survive every kind of restart.
 class RaftGroupsTest {
 
     private static final JournalConfig JOURNAL = new JournalConfig(1 << 20, 0);
@@ -200,7 +200,7 @@ class RaftGroupsTest {
         assertThat(machines.get(1).publishedCount).isEqualTo(1_500);
     }
 
-    /// Each when the one before it is answered.
+    /// Proposes each command after the previous one has completed.
     private void proposeOneByOne(
             ExecutorService loop, int group, int left, CompletableFuture<ProposalOutcome> done) {
         propose(group, left)

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
-/// What a lone change costs: whose turns it takes.
+/// Tests which threads a single write wakes up.
 class RaftSchedulerTest {
 
     private final SteppedNode node = new SteppedNode();
@@ -24,7 +24,7 @@ class RaftSchedulerTest {
 
     RaftSchedulerTest() throws IOException {}
 
-    /// A change whose turn takes a while.
+    /// Proposes a write whose iteration takes a while.
     private void propose() {
         Proposal proposal =
                 new Proposal(
@@ -75,7 +75,7 @@ class RaftSchedulerTest {
         assertThat(behind).isCompletedWithValueMatching(ProposalOutcome.Applied.class::isInstance);
     }
 
-    /// The first of a crowd that comes back after its answers.
+    /// The first of many clients sends its next command after the replies.
     @Test
     void driverThatExpectsCommandsIsNotWokenToStartTheirTimer() {
         RaftScheduler turns = node.groups.scheduler;
@@ -138,7 +138,7 @@ class RaftSchedulerTest {
         assertThat(completed).isEqualTo(11);
     }
 
-    /// On a disk that takes no time one commit is due when the one before it was.
+    /// On a disk without latency, a commit has the same deadline as the previous one.
     @Test
     void theTimerOfOneCommitDoesNotCountForTheNext() {
         RaftScheduler turns = node.groups.scheduler;

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 import java.nio.charset.StandardCharsets;
 
-/// The kernel under every fault at once: nothing that was acknowledged is lost, no two members differ, no read is stale, two nodes never lead
-/// one term, and everybody agrees when the faults end.
+/// Runs the kernel under all faults at once. No acknowledged write is lost, no replicas diverge, no
+/// read is stale, no term has two leaders, and all replicas converge when the faults end.
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(value = QuietLog.LOG, mode = ResourceAccessMode.READ)
 class RaftSimulationTest {
@@ -38,7 +38,7 @@ class RaftSimulationTest {
                 PlantedBug.NONE);
     }
 
-    /// One node begins, three join it, and voters come and go while everything fails that can.
+    /// One node bootstraps, three join it, and voters are added and removed under all faults.
     @Test
     void aClusterThatGrowsLosesNothing() {
         SimChecker.Counts total =
@@ -57,7 +57,7 @@ class RaftSimulationTest {
         assertThat(total.voterChanges).isPositive();
     }
 
-    /// Three nodes, of which one is gone with its disk in the middle of everything; a fourth takes its place.
+    /// One of three nodes is lost with its disk during the faults, and a fourth replaces it.
     @Test
     void lostNodeIsReplaced() {
         SimChecker.Counts total =
@@ -77,7 +77,8 @@ class RaftSimulationTest {
         assertThat(total.voterChanges).isPositive();
     }
 
-    /// Whoever leads: what becomes of a command is known, but where a snapshot took the place of its entry.
+    /// The outcome of a forwarded command is known across leader changes, unless a snapshot
+    /// replaced its entry.
     @Test
     void forwardedProposalsAreAppliedOnce() {
         SimChecker.Counts total =
@@ -101,7 +102,8 @@ class RaftSimulationTest {
         assertThat(total.submittedUnknown).isLessThan(total.submitted / 20);
     }
 
-    /// A connection that is opened again at once costs nobody the lead, also if the leader has no other follower.
+    /// A disconnect with an immediate reconnect does not depose the leader, even if it has no other
+    /// follower.
     @Test
     void disconnectCausesNoElection() {
         for (int seed = 1; seed <= 4; seed++) {
@@ -129,7 +131,7 @@ class RaftSimulationTest {
 
     private static void onlyDisconnects(FaultMix mix) {
         mix.oneNodeDown = true;
-        // A lost question would cost the follower its leader.
+        // A lost fetch request would make the follower time out its leader.
         mix.requestMs = 1_000;
         mix.disconnectMs = 400;
         mix.loss = 0;
@@ -155,7 +157,7 @@ class RaftSimulationTest {
                 PlantedBug.NONE);
     }
 
-    /// What is kept in memory only goes when the power goes, and only the last of it.
+    /// Memory-only writes are lost only in a power cut, and only the most recent ones.
     @Test
     void soleVoterLosesMemoryWritesOnlyInAPowerCut() {
         SimChecker.Counts total =
@@ -204,7 +206,8 @@ class RaftSimulationTest {
         assertThat(total.pieces).isPositive();
     }
 
-    /// Members that join, or were away for long, have every body before they take over a snapshot.
+    /// Replicas that join, or were down for long, have every payload before they install a
+    /// snapshot.
     @Test
     void payloadsAreTransferredWithSnapshots() {
         SimChecker.Counts total =

@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// What a journal still has of a group that went from its node does not come back with it.
+/// Tests that stale journal records of a removed group are not restored when the group returns to
+/// the node.
 @Timeout(120)
 class RemovedGroupTest {
 
@@ -63,7 +64,7 @@ class RemovedGroupTest {
         return new Node(groups, journal);
     }
 
-    /// Until a part of the log is in a snapshot only.
+    /// Proposes commands until part of the log exists only in a snapshot.
     private static void fill(Node node, int group) {
         await().atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(20))
@@ -82,13 +83,14 @@ class RemovedGroupTest {
         assertThat(told.get(30, TimeUnit.SECONDS)).isInstanceOf(ProposalOutcome.Applied.class);
     }
 
-    /// A node goes back to a release that does not know one of its groups, and comes again.
+    /// A node is downgraded to a release that does not know one of its groups, and is upgraded
+    /// again.
     @Test
     void nodeLocalGroupIsResetAfterADowngrade() throws Exception {
         try (Node node = open()) {
             fill(node, SINGLE);
         }
-        // As that release does it with groups that it does not have.
+        // Do what that release does with groups that it does not host.
         SnapshotStore.deleteAll(RealPlatform.at(directory).disk(), SINGLE);
         try (Node node = open()) {
             assertThat(machine.publishedCount).isZero();
@@ -100,7 +102,8 @@ class RemovedGroupTest {
         }
     }
 
-    /// Others have taken the queues over from the node that founded the cluster, and it gets copies of them later.
+    /// The data groups were moved away from the node that bootstrapped the cluster, and it later
+    /// gets replicas of them again.
     @Test
     void readdedDataGroupStartsEmpty() throws Exception {
         try (Node node = open()) {

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-/// Prints the trace of one seed of the plain mix: the same in every JVM.
+/// Prints the trace of one seed with all faults, which must be the same in every JVM.
 final class ReplaySeed {
 
     private ReplaySeed() {}

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/// What followers and their leader tell each other while one command follows another.
+/// Counts the frames between a leader and its followers under a steady stream of commands.
 class ReplicationFrameCountTest {
 
-    /// A batch takes its entries to each of two followers and their word back, which is four frames. That it is committed they hear with the next one, but for the raft group of
-    /// the cluster itself. Told twice of each, the four groups of a simulation need 6.5 frames for an entry, idle times included.
+    /// A batch costs four frames: the entries to each of two followers, and their acknowledgements.
+    /// The commit is piggybacked on the next batch, except in `meta`. With separate commit
+    /// notifications, the four groups of a simulation need 6.5 frames per entry, including idle
+    /// time.
     @Test
     void dataGroupFollowersGetNoSeparateCommitNotification() {
         KernelSimulation.Report report =

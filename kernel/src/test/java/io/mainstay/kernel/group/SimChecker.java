@@ -7,10 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What must hold at every moment of a simulation, of all groups.
+/// Checks the invariants of all raft groups throughout a simulation.
 final class SimChecker {
 
-    /// What happened, for the report.
+    /// Event counts for the report.
     static final class Counts {
         long proposals;
         long acknowledged;
@@ -90,10 +90,10 @@ final class SimChecker {
         }
     }
 
-    /// What a stamp may be on its way to another member that leads next, and more than any rounding.
+    /// Tolerance for a timestamp's transit time to the next leader, and for rounding.
     static final long CLOCK_SLACK_MS = 1_000;
 
-    /// More commands than an entry has.
+    /// Enough bits for the index of a command within an entry.
     private static final int PLACE_SHIFT = 20;
 
     final Counts counts = new Counts();
@@ -116,7 +116,8 @@ final class SimChecker {
         }
     }
 
-    /// A member leads a term: nobody else ever does. The same one may, a second time, if a power cut took its first.
+    /// Checks that no other replica ever leads the same term. The same replica may lead it again if
+    /// a power cut lost its first leadership.
     void onLeader(int node, int group, int term) {
         Integer before = groups.get(group).leaders.putIfAbsent(term, node);
         if (before == null) {
@@ -131,11 +132,11 @@ final class SimChecker {
                 term);
     }
 
-    /// A leader stamps entries with the group's time. That goes on as time does, whoever leads and
-    /// whatever its clock says: nothing is due before it is.
+    /// Checks that the group's timestamps advance with real time, regardless of the leader and its
+    /// wall clock, so that nothing expires early.
     ///
-    /// @param continuous whether the leader knows how long the last stamp is ago: only a process
-    ///     that has heard nobody takes its own clock
+    /// @param continuous whether the leader knows the age of the last timestamp; only a process
+    ///     that has seen no leader uses its wall clock
     void onTimestamp(int node, int group, long ms, long nanos, boolean continuous) {
         GroupModel truth = groups.get(group);
         long passedMs = (nanos - truth.stampedNanos) / 1_000_000;
@@ -154,7 +155,8 @@ final class SimChecker {
         }
     }
 
-    /// A member applied the command at a place in the log: all others that do apply the same there and are in the same state after it.
+    /// Checks that all replicas apply the same command at a place in the log, and have the same
+    /// state after it.
     void onApplied(int node, int group, long place, long command, long digest) {
         GroupModel truth = groups.get(group);
         Applied known = truth.log.get(place);
@@ -194,7 +196,7 @@ final class SimChecker {
         return place >> PLACE_SHIFT;
     }
 
-    /// A client was told that its commands are applied at that offset.
+    /// Records that a client's commands were acknowledged as applied at that offset.
     void acknowledged(int group, long offset, List<Long> commands) {
         counts.acknowledged += commands.size();
         GroupModel truth = groups.get(group);
@@ -209,21 +211,23 @@ final class SimChecker {
         truth.acknowledged = Math.max(truth.acknowledged, offset);
     }
 
-    /// A client of a lone voter was told that its commands are synced: in the end they stand there.
+    /// Records that a sole voter acknowledged commands as synced. They must be at that offset in
+    /// the end.
     void onSyncAcknowledged(int group, long offset, List<Long> commands) {
         for (int i = 0; i < commands.size(); i++) {
             groups.get(group).promised.put(place(offset, i), commands.get(i));
         }
     }
 
-    /// A client of a lone voter was told that its commands are applied and in the memory of the operating system: unless the power goes they stand there in the
-    /// end.
+    /// Records that a sole voter acknowledged commands as applied and in the page cache. They must
+    /// be at that offset in the end, unless there is a power cut.
     void onMemoryAcknowledged(int group, long offset, List<Long> commands) {
         counts.remembered += commands.size();
         onSyncAcknowledged(group, offset, commands);
     }
 
-    /// The power of a lone voter is cut: what it applied from `offset` on was not synced and may be gone, and then others come in its place.
+    /// Records a power cut of a sole voter. The entries applied from `offset` on were not synced,
+    /// and may be lost and replaced by others.
     void onUnsyncedLost(int group, long offset) {
         GroupModel truth = groups.get(group);
         require(
@@ -250,7 +254,7 @@ final class SimChecker {
                 });
     }
 
-    /// A client was told that its commands are certainly not in the log: they never are.
+    /// Records that a client's commands were rejected. They must never be in the log.
     void onRejected(int group, List<Long> commands) {
         if (commandsRepeat) {
             return;
@@ -266,13 +270,13 @@ final class SimChecker {
         }
     }
 
-    /// The last offset that anybody was told to be applied.
+    /// Returns the last offset that was acknowledged to any client as applied.
     long acknowledged(int group) {
         return groups.get(group).acknowledged;
     }
 
-    /// A read that was asked for when `floor` was acknowledged is served from a state that holds
-    /// everything up to `published`.
+    /// Checks that a read, requested after `floor` was acknowledged, is not stale. It was served
+    /// from the state at `published`.
     void onReadServed(int node, int group, long floor, long published) {
         counts.readsServed++;
         require(
@@ -307,7 +311,7 @@ final class SimChecker {
         final Map<OffsetAndEpoch, SnapshotStore.State> snapshots = new HashMap<>();
         long acknowledged = -1;
 
-        /// The latest time that anybody stamped, and when.
+        /// The latest timestamp of any leader, and the time at which it was issued.
         long stampedMs;
 
         long stampedNanos;

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// The clients of one group: commands and reads at members picked by chance, mostly at the leader that answered last.
+/// The simulated clients of one raft group. They send commands and reads to random replicas, mostly
+/// to the leader that responded last.
 final class SimClients {
 
     private final KernelSimulation simulation;
@@ -51,7 +52,7 @@ final class SimClients {
         } else {
             int commands = 1 + (random.nextInt(6) == 0 ? random.nextInt(6) : 0);
             if (random.nextDouble() < simulation.mix.submitShare) {
-                // To whichever node the client is connected.
+                // Submit at whichever node the client is connected to.
                 SimNode any = simulation.node(1 + random.nextInt(simulation.nodes));
                 if (any.up) {
                     propose(any, Durability.QUORUM_FSYNC, true, commands, () -> {});
@@ -64,7 +65,7 @@ final class SimClients {
         member.afterStep();
     }
 
-    /// One in eight is content with less than a synced majority.
+    /// One in eight commands uses a weaker durability than a synced majority.
     private Durability level() {
         if (simulation.mix.bootstrapNodes > 0) {
             return Durability.QUORUM_FSYNC;
@@ -200,7 +201,8 @@ final class SimClients {
                                         group));
     }
 
-    /// After healing: true once a command was applied and every member shows it and is in the same state.
+    /// Whether, after healing, a probe command was applied and all replicas have published it and
+    /// have the same state.
     boolean hasConverged() {
         if (!probeApplied) {
             probe();
@@ -216,7 +218,7 @@ final class SimClients {
         return true;
     }
 
-    /// What was asked of a process that lives on and was never answered.
+    /// Whether every request to a process that is still running has completed.
     boolean areAllCompleted() {
         open.removeIf(asked -> !asked.lives());
         return open.isEmpty();

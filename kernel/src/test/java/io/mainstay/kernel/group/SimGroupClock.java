@@ -2,7 +2,7 @@ package io.mainstay.kernel.group;
 
 import io.mainstay.platform.Clock;
 
-/// The time of one group on one member, whose stamps are told to the [SimChecker].
+/// The clock of one replica of a group, which reports its timestamps to the [SimChecker].
 final class SimGroupClock extends GroupClock {
 
     private final GroupClock time;
@@ -13,8 +13,8 @@ final class SimGroupClock extends GroupClock {
     private long lastNanos;
 
     interface TimestampListener {
-        /// @param continuous whether this process has heard or made an earlier stamp: then it knows
-        ///     how long that is ago
+        /// @param continuous whether this process has applied or issued an earlier timestamp, and
+        ///     so knows its age
         void onTimestamp(long ms, long nanos, boolean continuous);
     }
 
@@ -43,7 +43,7 @@ final class SimGroupClock extends GroupClock {
                 lastMs);
         lastMs = ms;
         lastNanos = nanos;
-        // A lone voter follows its own clock, which may have been ahead all the time.
+        // A sole voter follows its wall clock, which may have been ahead all along.
         listener.onTimestamp(ms, nanos, continuous && !soleVoter);
         continuous = true;
         return ms;

@@ -5,7 +5,8 @@ import io.mainstay.platform.Platform;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
-/// One life of a node of a simulation, as what runs on its groups sees it: from a start to the end of the process.
+/// One incarnation of a simulated node, from its start to the end of its process, as seen by the
+/// services that run on its raft groups.
 public final class SimHost {
 
     private final SimNode member;
@@ -20,17 +21,17 @@ public final class SimHost {
         this.random = random;
     }
 
-    /// Throws if it does not hold: the run has failed.
+    /// Fails the run if the condition does not hold.
     public static void require(boolean holds, String message, Object... args) {
         SimChecker.require(holds, message, args);
     }
 
-    /// From 1 on.
+    /// Returns the node id, starting at 1.
     public int node() {
         return member.id;
     }
 
-    /// Whether it goes on.
+    /// Whether this incarnation is still running.
     public boolean isAlive() {
         return member.up && member.incarnation == incarnation;
     }
@@ -43,7 +44,7 @@ public final class SimHost {
         return random;
     }
 
-    /// Simulated time, everybody's.
+    /// Returns the simulated time, which all nodes share.
     public long nanos() {
         return member.now();
     }
@@ -56,29 +57,29 @@ public final class SimHost {
         return member.group(id);
     }
 
-    /// The term in which the node takes commands of the group, or -1.
+    /// Returns the term in which the node accepts proposals for the group, or -1.
     public int leadingTerm(int group) {
         return isAlive() ? member.group(group).activeLeaderTerm() : -1;
     }
 
-    /// The last offset that the node's views show.
+    /// Returns the last offset that the node's views include.
     public long publishedOffset(int group) {
         return member.publishedOffsets[group];
     }
 
-    /// Runs `task` after so long, unless the process has ended.
+    /// Runs `task` after the delay, unless the process has died.
     public void schedule(long nanos, Runnable task) {
         if (isAlive()) {
             member.schedule(nanos, task);
         }
     }
 
-    /// Runs `task` after so long, whatever becomes of the node.
+    /// Runs `task` after the delay, even if the process has died.
     public void scheduleExternal(long nanos, Runnable task) {
         member.scheduleExternal(nanos, task);
     }
 
-    /// Runs `task` again and again, at once for the first time.
+    /// Runs `task` immediately and then periodically.
     public void every(long nanos, Runnable task) {
         schedule(
                 0,
@@ -88,9 +89,9 @@ public final class SimHost {
                 });
     }
 
-    /// Something that runs one task after the other, each a moment later.
+    /// Returns an executor that runs tasks sequentially, each after a short delay.
     public Executor eventLoop(int longestNanos) {
-        // In an array, for the lambda.
+        // An array, so that the lambda can update it.
         long[] last = {0};
         return task -> {
             last[0] = Math.max(last[0], nanos() + random.nextInt(longestNanos));
@@ -98,7 +99,7 @@ public final class SimHost {
         };
     }
 
-    /// What was asked of the kernel from outside of its own events is taken up.
+    /// Schedules the work that was requested from the kernel outside of its own events.
     public void afterExternalCall() {
         if (isAlive()) {
             member.afterStep();

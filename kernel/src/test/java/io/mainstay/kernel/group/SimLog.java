@@ -14,14 +14,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 
-/// A group's log that shows its snapshots to the checker: the same snapshot has the same state on every member.
+/// A raft log that reports its snapshots to the checker: the same snapshot must have the same state
+/// on every replica.
 class SimLog extends JournalRaftLog implements RaftLog {
 
     private final int group;
     private final SnapshotStore snapshots;
     private final SimChecker checker;
 
-    /// Told when the group took over a snapshot of another member.
+    /// Runs when the group has installed another replica's snapshot.
     Runnable onSnapshotInstalled = () -> {};
 
     FaultInjector faultInjector = new FaultInjector(() -> {});

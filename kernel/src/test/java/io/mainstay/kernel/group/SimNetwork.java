@@ -12,15 +12,16 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
-/// Links between all members that lose, delay, repeat and reorder frames, and are cut in one or both directions.
+/// Simulated links between all nodes. They lose, delay, duplicate and reorder frames, and are
+/// partitioned in one or both directions.
 final class SimNetwork {
 
-    /// Of a [RaftFrame]; the group stands before it and the api behind.
+    /// Position of the kind in a [RaftFrame], between the group and the API key.
     private static final int KIND_POSITION = 4;
 
     private static final long CALL_TIMEOUT_NANOS = 500 * SimScheduler.MS;
 
-    /// What a node reads whose raft engine is a release or two older.
+    /// The message versions of a node whose raft engine is one or two releases older.
     private static final MessageVersions OLDER =
             new MessageVersions(
                     MessageVersions.SUPPORTED.ranges().entrySet().stream()
@@ -40,10 +41,10 @@ final class SimNetwork {
     private final List<SimNode> members = new ArrayList<>();
     private final boolean[][] partitioned;
 
-    /// Cuts that the sender notices, as with a refused connection.
+    /// Partitions that the sender detects, as with a refused connection.
     private final boolean[][] detected;
 
-    /// How often the connections of a pair ended: what was on them is lost.
+    /// Number of disconnects per pair of nodes. Frames in flight during a disconnect are lost.
     private final int[][] disconnects;
 
     private final List<Sent> sent = new ArrayList<>();
@@ -102,15 +103,16 @@ final class SimNetwork {
         };
     }
 
-    /// Calls that take their time, and fail if the question or the answer is lost.
+    /// Returns a bulk link whose calls have latency, and fail if the request or the response is
+    /// lost.
     private BulkLink bulkOf(SimNode from) {
         int life = from.incarnation;
         return new BulkLink() {
             @Override
             public CompletionStage<ByteBuffer> request(int to, ByteBuffer request) {
                 if (request.get(request.position()) == SnapshotServer.REPAIR) {
-                    // Who asks for these waits, and here nobody could answer meanwhile: the other
-                    // has none.
+                    // A repair request blocks its caller, and the single-threaded simulation could
+                    // not respond meanwhile. So respond that the peer has no payloads.
                     return CompletableFuture.completedFuture(ByteBuffer.allocate(Long.BYTES));
                 }
                 CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
@@ -177,7 +179,7 @@ final class SimNetwork {
         return node == mix.olderNode ? OLDER : MessageVersions.SUPPORTED;
     }
 
-    /// An older node would drop what it does not know.
+    /// An older node would drop a version that it does not support.
     private void checkVersion(int to, ByteBuffer frame) {
         if (frame.get(KIND_POSITION) == RaftFrame.REQUEST) {
             short api = frame.getShort(KIND_POSITION + 1);
@@ -201,9 +203,9 @@ final class SimNetwork {
         return true;
     }
 
-    /// Puts on the way what a node has sent in one step. The engine's order among voters is that of a `Set`, which differs from JVM to JVM, and
-    /// so do the correlation ids that it gives them and the lists of voters that it writes: none of that may decide what happens to a
-    /// frame, or be part of the trace.
+    /// Transmits the frames that a node has sent in one step. The engine iterates over voters in
+    /// `Set` order, which differs between JVMs, and so do its correlation ids and voter lists. None
+    /// of these may influence a frame's fate or be part of the trace.
     void flush() {
         sent.sort(
                 Comparator.comparingInt(Sent::to)
@@ -248,7 +250,7 @@ final class SimNetwork {
                 });
     }
 
-    /// Cuts something: one direction, one pair, one node from all.
+    /// Partitions one direction of a link, one pair of nodes, or one node from all others.
     void partitionRandomly() {
         int a = 1 + random.nextInt(members.size());
         int b = 1 + random.nextInt(members.size());
@@ -267,7 +269,7 @@ final class SimNetwork {
         }
     }
 
-    /// The connections between two nodes end, and both notice soon.
+    /// Closes the connections between two nodes; both notice soon.
     void dropConnections() {
         int a = 1 + random.nextInt(members.size());
         int b = 1 + random.nextInt(members.size());
@@ -283,7 +285,7 @@ final class SimNetwork {
         scheduler.schedule(random.nextInt(1_000_000), () -> members.get(node - 1).onDisconnected(other));
     }
 
-    /// The process of a node has ended: whoever wants to connect to it again is refused.
+    /// Makes connection attempts to a node whose process has died fail as refused.
     void refuseConnections(SimNode dead) {
         for (SimNode other : members) {
             if (other != dead) {

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/// One node of a simulation: the kernel of production, its three threads run as events.
+/// One simulated node: the production kernel, with its three threads run as events.
 final class SimNode {
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -32,10 +32,10 @@ final class SimNode {
     final SimDisk disk = new SimDisk(64L << 20);
     final SimScheduler.NodeClock clock;
 
-    /// By group: the last offset that its view shows.
+    /// The last published offset, by group.
     final long[] publishedOffsets;
 
-    /// By group: what makes it throw.
+    /// The fault injector of each group.
     final List<FaultInjector> faultInjectors = new ArrayList<>();
 
     boolean up;
@@ -56,13 +56,14 @@ final class SimNode {
     private int votesSeen;
     private final long[] rebuildsSeen;
 
-    /// By group, if the workload has bodies.
+    /// The payload state machine of each group, if the workload has payloads.
     private final PayloadMachine[] payloadMachines;
 
-    /// Where the machines of each group are in its log.
+    /// The log position of each group's state machines.
     final CommandPosition[] positions;
 
-    /// Groups that took a snapshot of another member. Bodies travel with those of the kind `QUEUES` only.
+    /// Whether each group has installed another replica's snapshot. Only snapshots of data groups
+    /// transfer payloads.
     private final boolean[] installedSnapshot;
 
     private long relocatedSeen;
@@ -168,7 +169,7 @@ final class SimNode {
         return simulation.workload;
     }
 
-    /// Runs `task` if this life of the node goes on.
+    /// Runs `task` after the delay if this incarnation of the node is still running.
     void schedule(long nanos, Runnable task) {
         int started = incarnation;
         scheduler.schedule(
@@ -204,7 +205,7 @@ final class SimNode {
         return new CheckedMachine<>(machine, simulation.checker, this, group);
     }
 
-    /// Each body that a leader may be asked for is there and is what was put.
+    /// Checks that a leader can read every live payload, with the original content.
     void checkPayloads() {
         for (int group = 0; group < payloadMachines.length; group++) {
             boolean has = !installedSnapshot[group] || GroupKind.QUEUES.has(group);
@@ -217,7 +218,7 @@ final class SimNode {
         relocatedSeen = groups.relocatedBytes();
     }
 
-    /// The process or the current is gone, without a word to anybody.
+    /// Kills the process or cuts the power, without notifying other nodes.
     void crash(boolean powerCut) {
         if (!up) {
             return;
@@ -238,7 +239,7 @@ final class SimNode {
 
     private void reportUnsyncedEntries(RaftGroups ended) {
         if (simulation.nodes > 1) {
-            // Nobody applies what is not synced.
+            // No unsynced entry is applied.
             return;
         }
         for (GroupEngine engine : ended.engines()) {
@@ -253,7 +254,7 @@ final class SimNode {
         }
     }
 
-    /// Ends in order.
+    /// Shuts down cleanly.
     void stop() throws IOException {
         if (up) {
             up = false;
@@ -276,7 +277,7 @@ final class SimNode {
         }
     }
 
-    /// The connection to `other` is gone.
+    /// Reports that the connection to `other` has closed.
     void onDisconnected(int other) {
         if (up) {
             receiver.onDisconnected(other);
@@ -284,7 +285,7 @@ final class SimNode {
         }
     }
 
-    /// Nobody listens at `other`.
+    /// Reports that a connection to `other` was refused.
     void onConnectionRefused(int other) {
         if (up) {
             receiver.onConnectionRefused(other);
@@ -300,7 +301,7 @@ final class SimNode {
         return groups.engine(group).group();
     }
 
-    /// What any thread may have left to do for the three of them.
+    /// Schedules the work that the last event may have left for the three threads.
     void afterStep() {
         if (!up) {
             return;
@@ -362,7 +363,7 @@ final class SimNode {
         }
     }
 
-    /// A group is fenced because a test wanted it, or something is wrong.
+    /// Fails the run unless an injected fault caused the group to be fenced.
     private void requireInjectedFault(LocalGroup group, Throwable cause) {
         if (cause instanceof SimulationFailure found) {
             throw found;
@@ -373,14 +374,14 @@ final class SimNode {
         }
     }
 
-    /// Makes a part of a group throw at its next use. A group that is fenced has enough to do.
+    /// Makes a component of a group throw at its next use, unless the group is already fenced.
     void injectFault(int group, FaultInjector.Part part) {
         if (up && !group(group).isFenced()) {
             faultInjectors.get(group).arm(part);
         }
     }
 
-    /// Cuts the current right after a vote or a term was written and before it is synced.
+    /// Cuts the power right after a vote or a term was written and before it is synced.
     private void cutPowerAfterVote() {
         double aim = simulation.mix.powerCutAfterVoteShare;
         if (aim == 0 || simulation.isHealed()) {
@@ -446,7 +447,7 @@ final class SimNode {
                 });
     }
 
-    /// The apply thread looks once a second even if nobody wakes it.
+    /// The apply thread runs once a second even without a wake-up.
     private void idleApply() {
         if (idleDue) {
             return;
@@ -465,7 +466,8 @@ final class SimNode {
                 });
     }
 
-    /// The groups of this node: real parts, but for the network and what is planted.
+    /// The wiring of this node's groups: production components, except for the network and planted
+    /// bugs.
     private final class Wiring extends GroupWiring {
 
         /// Room for a few payloads, so that some are rejected.
@@ -481,7 +483,7 @@ final class SimNode {
             return large;
         }
 
-        /// Small, so that bodies are read from the journal and where they lie is packed.
+        /// A small cache, so that payloads are read from the journal and their extents are packed.
         @Override
         PayloadCache newPayloadCache() {
             return new PayloadCache(8_000, 3);
@@ -533,7 +535,8 @@ final class SimNode {
         }
     }
 
-    /// The kernel's own threads are run by the simulation; what it starts for a while runs as one event.
+    /// The simulation runs the kernel's permanent threads. Each short-lived thread runs as one
+    /// event.
     private final class EventThreads implements Threads {
         private final int started;
 

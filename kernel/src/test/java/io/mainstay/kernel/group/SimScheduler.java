@@ -4,7 +4,7 @@ import io.mainstay.platform.Clock;
 
 import java.util.PriorityQueue;
 
-/// Virtual time: events in order of their time, one thread, nothing else.
+/// A discrete-event scheduler: runs events in virtual time order on one thread.
 final class SimScheduler {
 
     static final long MS = 1_000_000;
@@ -60,7 +60,7 @@ final class SimScheduler {
         }
     }
 
-    /// A node's clock: monotonic time is everybody's, the wall clock is its own and may be set.
+    /// A node's clock. All nodes share the monotonic time; each has its own adjustable wall clock.
     final class NodeClock implements Clock {
         private long wallOffsetMs;
 

@@ -6,13 +6,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// What the groups of a simulation are used for.
+/// The state machines and commands that a simulation runs on its raft groups.
 public interface SimWorkload {
 
-    /// Fresh machines for a member of that group.
+    /// Creates the state machines for a replica of that group.
     List<StateMachine<?, ?>> machines(SimHost host, int group);
 
-    /// @param number differs from command to command
+    /// @param number unique for each command
     Command command(int group, long number, RandomGenerator random);
 
     /// A large command in place of the next proposal; `null`: an ordinary proposal.
@@ -20,32 +20,33 @@ public interface SimWorkload {
         return null;
     }
 
-    /// False if no two commands are equal: then the checker also sees one that stands in the log twice, or that was refused and stands
-    /// there all the same.
+    /// Returns false if all commands are distinct. The checker then also detects a command that is
+    /// in the log twice, or is in the log although it was rejected.
     boolean repeatsCommands();
 
-    /// Whether the members' states are compared after the entry at that offset; states that are large are compared now and then.
+    /// Whether the replicas' states are compared after the entry at that offset. Large states are
+    /// compared only occasionally.
     default boolean isComparedAt(long offset) {
         return true;
     }
 
-    /// Whether the same snapshot has the same bytes on every member, and when a member takes it again.
+    /// Whether a snapshot has the same bytes on every replica, and when a replica takes it again.
     default boolean hasIdenticalSnapshots() {
         return true;
     }
 
-    /// A node has started: what else runs on its groups begins.
+    /// Called when a node has started, to start the services that run on its groups.
     default void onNodeStarted(SimHost host) {}
 
-    /// Faults are over. Whoever works on the groups comes to an end.
+    /// Called when the faults have ended. The workload's clients should wind down.
     default void onHealed() {}
 
-    /// Asked again and again after that, until nothing is left to be done.
+    /// Polled after healing until the workload has no pending work.
     default boolean isSettled() {
         return true;
     }
 
-    /// What is left to be done, for people.
+    /// Describes the pending work, for the failure message.
     default String describePendingWork() {
         return "";
     }

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-/// Something that must never happen did, in a simulation.
+/// Thrown when a simulation violates an invariant.
 public final class SimulationFailure extends AssertionError {
     private static final long serialVersionUID = 1L;
 

@@ -4,23 +4,25 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Supplier;
 
-/// Runs seeds of a simulation: `mainstay.seeds` says how many, `mainstay.seed` picks a single one; with both it says where to begin, so that a long run can be cut in pieces.
+/// Runs the seeds of a simulation. The property `mainstay.seeds` sets their number, and
+/// `mainstay.seed` picks a single one. With both, `mainstay.seed` is the first, so that a long run
+/// can be split.
 public final class SimulationRunner {
 
-    /// As many times more seeds in a long run.
+    /// Multiplies the number of seeds in a long run.
     private static final int SEED_MULTIPLIER = Boolean.getBoolean("mainstay.long") ? 40 : 1;
 
     private SimulationRunner() {}
 
-    /// Three voters under every fault at once.
+    /// Runs three voters under all faults at once.
     ///
-    /// @param test module, class and method, for the command that plays a failing seed again
-    /// @param seeds how many if nothing is said
+    /// @param test module, class and method, for the command that replays a failing seed
+    /// @param seeds the default number of seeds
     public static void run(String test, int seeds, Supplier<SimWorkload> workload) {
         run(test, seeds, 3, FaultMix::allFaults, workload, PlantedBug.NONE);
     }
 
-    /// As above, of so many nodes and under those faults.
+    /// Runs the given number of nodes under the given faults.
     ///
     /// @param nodes voters; 1 or 3
     public static void run(
@@ -32,15 +34,15 @@ public final class SimulationRunner {
         run(test, seeds, nodes, mix, workload, PlantedBug.NONE);
     }
 
-    /// Whether one of so many seeds fails; seeds begin at 1.
+    /// Runs seeds, starting at 1, until one fails.
     ///
-    /// @return what the first that fails says; `null` if none does
+    /// @return the message of the first failure; `null` if all pass
     public static @Nullable String firstFailure(
             int seeds, int nodes, Supplier<FaultMix> mix, Supplier<SimWorkload> workload) {
         return firstFailure(1, seeds, nodes, mix, workload);
     }
 
-    /// As above, but starts at seed `first` and wraps around.
+    /// Like the overload above, but starts at seed `first` and wraps around.
     public static @Nullable String firstFailure(
             int first, int seeds, int nodes, Supplier<FaultMix> mix, Supplier<SimWorkload> workload) {
         for (int tried = 0; tried < seeds; tried++) {
@@ -54,8 +56,8 @@ public final class SimulationRunner {
         return null;
     }
 
-    /// @param test module, class and method, for the command that plays a failing seed again
-    /// @param seeds how many if nothing is said
+    /// @param test module, class and method, for the command that replays a failing seed
+    /// @param seeds the default number of seeds
     static SimChecker.Counts run(
             String test,
             int seeds,

@@ -8,10 +8,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// When a group whose log has grown little writes a snapshot.
+/// Tests when a group whose log has grown little writes a snapshot.
 class SnapshotSchedulerTest {
 
-    /// That of [SteppedNode].
+    /// The snapshot interval of [SteppedNode].
     private static final Duration INTERVAL = Duration.ofHours(1);
 
     private static final int GROUP = 1;

@@ -19,7 +19,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/// One voter with `meta` and three data groups whose threads are turned by hand, on a simulated disk and clock.
+/// A sole voter with `meta` and three data groups, on a simulated disk and clock. The test steps
+/// its threads by hand.
 final class SteppedNode {
 
     final SimDisk disk;
@@ -34,10 +35,10 @@ final class SteppedNode {
     private final Queue<Runnable> started = new ArrayDeque<>();
     private long snapshotLogBytes = Long.MAX_VALUE;
 
-    /// The highest format level that the machines of the next process know.
+    /// The highest format level that the state machines of the next process support.
     int supportedLevel = FormatLevel.NEWEST;
 
-    /// Whether its threads behave as if no other node waited for it.
+    /// Whether its threads behave as on a node without peers.
     boolean standalone = true;
 
     SteppedNode() throws IOException {
@@ -58,7 +59,7 @@ final class SteppedNode {
         return this;
     }
 
-    /// A new process on the same disk; returns when it leads all groups.
+    /// Starts a new process on the same disk; returns when it leads all groups.
     void open() throws IOException {
         machines.clear();
         payloadMachines.clear();
@@ -95,7 +96,7 @@ final class SteppedNode {
         journal.close();
     }
 
-    /// The process ends without a word; what it gave to the operating system stays.
+    /// Kills the process. Data in the page cache survives.
     void kill() throws IOException {
         disk.killProcess();
         open();
@@ -106,7 +107,7 @@ final class SteppedNode {
         open();
     }
 
-    /// Each thread once.
+    /// Runs one iteration of each thread.
     void iterate() {
         groups.scheduler.drive();
         groups.scheduler.syncJournal();
@@ -120,7 +121,7 @@ final class SteppedNode {
         }
     }
 
-    /// One of the threads once.
+    /// Runs one iteration of a random thread.
     void step(RandomGenerator picker) {
         switch (picker.nextInt(4)) {
             case 0 -> groups.scheduler.drive();
@@ -130,14 +131,14 @@ final class SteppedNode {
         }
     }
 
-    /// Enough turns for anything that needs no time.
+    /// Runs enough iterations for all work that does not wait for time to pass.
     void settle() {
         for (int i = 0; i < 20; i++) {
             iterate();
         }
     }
 
-    /// Lets time pass in steps in which nothing is missed.
+    /// Advances the clock in steps that are small enough to miss no deadline.
     void advance(Duration time) {
         for (long ms = 0; ms < time.toMillis(); ms += 50) {
             clock.advance(Duration.ofMillis(50));
@@ -156,7 +157,7 @@ final class SteppedNode {
         return propose(group, Durability.QUORUM_FSYNC, value);
     }
 
-    /// A completion that comes a second time fails the test that looks at the first.
+    /// Creates a proposal whose second completion would fail the test that checks the first.
     static Proposal proposal(
             Durability durability, CompletableFuture<ProposalOutcome> told, long value, int padding) {
         Proposal proposal =
@@ -171,7 +172,7 @@ final class SteppedNode {
         return proposal;
     }
 
-    /// A command for the group's [PayloadMachine].
+    /// Proposes a command for the group's [PayloadMachine].
     CompletableFuture<ProposalOutcome> proposeToPayloadMachine(int group, ByteBuffer command) {
         CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, told::complete);
@@ -194,7 +195,7 @@ final class SteppedNode {
             return standalone;
         }
 
-        /// Small, so that bodies are read from the journal and where they lie is packed.
+        /// A small cache, so that payloads are read from the journal and their extents are packed.
         @Override
         PayloadCache newPayloadCache() {
             return new PayloadCache(8_000, 3);

@@ -6,12 +6,13 @@ import io.mainstay.platform.sim.ForwardingDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// A disk that takes some changes and nothing after them, as if the process had ended there.
+/// A disk that accepts a given number of changes and fails all later ones, as if the process had
+/// crashed there.
 final class StoppingDisk extends ForwardingDisk {
 
     private int left;
 
-    /// @param changes that it takes
+    /// @param changes the number of changes to accept
     StoppingDisk(Disk disk, int changes) {
         super(disk);
         this.left = changes;

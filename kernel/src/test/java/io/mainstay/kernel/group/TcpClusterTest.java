@@ -27,7 +27,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Three voters on real disks, threads and sockets: what the simulation does in virtual time, once for real.
+/// Tests three voters on real disks, threads and sockets: one real run of what the simulation does
+/// in virtual time.
 class TcpClusterTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -45,7 +46,8 @@ class TcpClusterTest {
         final List<ProbeMachine> machines = new ArrayList<>();
         boolean closed;
 
-        /// @param bootstrappedTogether together with all others, or by one that the others join
+        /// @param bootstrappedTogether whether all nodes bootstrap the cluster together, or one
+        ///     does and the others join
         ClusterNode(int id, boolean bootstrappedTogether) throws Exception {
             Platform platform = RealPlatform.at(directory.resolve("node-" + id));
             new NodeIdentity(
@@ -149,7 +151,7 @@ class TcpClusterTest {
         }
     }
 
-    /// A node that ran alone gets two more; then it hands its leadership over and goes.
+    /// Two nodes join a standalone node, which then transfers its leadership and leaves.
     @Test
     void standaloneNodeIsJoinedByTwoOthersAndLeaves() throws Exception {
         start(false);

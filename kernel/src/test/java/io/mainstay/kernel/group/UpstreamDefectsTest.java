@@ -31,8 +31,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/// Defects of the engine that are cured from outside. Each test shows the defect and the cure: when the first half fails, upstream has
-/// repaired it and the cure can go.
+/// Tests the workarounds for defects in Kafka's raft engine. Each test shows both the defect and
+/// the workaround. When the first half fails, upstream has fixed the defect and the workaround can
+/// be removed.
 class UpstreamDefectsTest {
 
     private static final InitialVoters ALL = SimNode.voters(3);
@@ -106,7 +107,8 @@ class UpstreamDefectsTest {
                 .containsExactlyInAnyOrder(1, 3);
     }
 
-    /// Voted for itself in term 5, lost, followed node 2, and starts again.
+    /// Returns the election state of a node that voted for itself in term 5, lost, and followed
+    /// node 2 before a restart.
     private static ByteBuffer lostElection() {
         return MessageUtil.toVersionPrefixedByteBuffer(
                 (short) 1,

@@ -3,7 +3,7 @@ package io.mainstay.kernel.group;
 import java.nio.ByteBuffer;
 import java.util.TreeMap;
 
-/// Remembers the offset at which each value came last.
+/// A test state machine that records the last offset of each value.
 final class ValueOffsetsMachine implements StateMachine<Long, Long> {
 
     final TreeMap<Long, Long> offsets = new TreeMap<>();

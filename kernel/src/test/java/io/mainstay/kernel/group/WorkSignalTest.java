@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/// Who does the work of a thread: itself, or a guest at the end of a turn of its own.
+/// Tests which thread does the work: the owner, or an inline worker at the end of its own
+/// iteration.
 class WorkSignalTest {
 
     private final WorkSignal signal = new WorkSignal();
@@ -84,8 +85,8 @@ class WorkSignalTest {
         thread.join();
     }
 
-    /// The thread's turn begins `working`, and goes on until `mayEnd`; a turn after the first one
-    /// only counts.
+    /// Starts the owner thread. Its first iteration counts down `working` and blocks until
+    /// `mayEnd`; later iterations are only counted.
     private Thread started(AtomicInteger iterations, CountDownLatch working, CountDownLatch mayEnd) {
         Thread thread =
                 new Thread(

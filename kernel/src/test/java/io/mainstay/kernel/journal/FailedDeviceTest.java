@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What [FailedSyncTest] does on the simulated disk, with Linux and ext4.
+/// Runs the scenario of [FailedSyncTest] on Linux and ext4 instead of the simulated disk.
 class FailedDeviceTest {
 
     private static final JournalConfig CONFIG = new JournalConfig(4 << 20, 0);

@@ -11,12 +11,14 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.util.TreeMap;
 
-/// After a failed sync the system shows bytes that the disk does not have, to the next process too, until the machine starts anew.
+/// After a failed sync, the page cache serves bytes that the disk does not have, even to the next
+/// process, until a reboot.
 class FailedSyncTest {
 
     private static final int SEEDS = Boolean.getBoolean("mainstay.long") ? 2_000 : 50;
 
-    /// The restart that the log recommends confirms new records on top of them.
+    /// The restart that the error message recommends acknowledges new records on top of those
+    /// bytes.
     @Test
     void restartMakesRecoveredRecordsDurable() throws IOException {
         JournalFixture fixture = new JournalFixture(new SimDisk(1L << 30), 1);
@@ -38,8 +40,8 @@ class FailedSyncTest {
         assertThat(replayed.keySet()).isEqualTo(fixture.written.keySet());
     }
 
-    /// Syncs fail at work and at starts, processes end and the current goes, in any order: what a sync covered is there, and each start succeeds that the
-    /// disk lets succeed.
+    /// Injects sync failures at run time and at startup, process crashes and power failures, in any
+    /// order. Synced data must survive, and a startup must succeed unless the disk fails during it.
     @Test
     void syncedRecordsSurviveAnySequenceOfFailures() throws IOException {
         int failures = 0;
@@ -66,7 +68,7 @@ class FailedSyncTest {
         assertThat(failures).isGreaterThan(SEEDS);
     }
 
-    /// One size, so that an old record may lie exactly behind a new one.
+    /// Uses one record size, so that a stale record can directly follow a new one.
     private static int work(JournalFixture fixture) throws IOException {
         int steps = fixture.random.nextInt(40);
         for (int step = 0; step < steps; step++) {

@@ -8,9 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// An ext4 file system whose device cannot write when its backing store is full: a sparse file on a small tmpfs, as a loop device.
+/// An ext4 file system whose device fails writes once its backing store is full. It is a loop
+/// device over a sparse file on a small tmpfs.
 ///
-/// Without root and loop devices the test is skipped with the command that failed.
+/// Without root or loop devices, the test is skipped and reports the command that failed.
 final class FailingDevice implements AutoCloseable {
 
     private static final int STORE_MIB = 24;
@@ -32,7 +33,7 @@ final class FailingDevice implements AutoCloseable {
         device.runOrSkip("mount", "-t", "tmpfs", "-o", "size=" + STORE_MIB + "m", "none", device.store);
         try {
             device.runOrSkip("truncate", "-s", "64M", device.image);
-            // No journal of its own: the blocks that fail are those of files.
+            // No ext4 journal, so that only file data blocks fail.
             device.runOrSkip("mkfs.ext4", "-q", "-O", "^has_journal", device.image);
             device.mount();
         } catch (RuntimeException | Error | IOException e) {
@@ -49,7 +50,7 @@ final class FailingDevice implements AutoCloseable {
                 () -> "no file system that fails can be made here: " + List.of(command) + failure);
     }
 
-    /// What a command said that failed; empty if it did not.
+    /// Runs a command. Returns its output if it failed; otherwise empty.
     private static String run(Object... command) throws IOException, InterruptedException {
         List<String> words = java.util.Arrays.stream(command).map(Object::toString).toList();
         Process process;
@@ -66,13 +67,14 @@ final class FailingDevice implements AutoCloseable {
         runOrSkip("mount", "-o", "loop", image, mounted);
     }
 
-    /// Where the file system is.
+    /// Returns the mount point.
     Path directory() {
         return mounted;
     }
 
-    /// From now on nothing can be written but where something other than zeros lies. A write must be larger than one request to the device (1 MiB or so) to fail:
-    /// the device calls a request done of which only the first page had room.
+    /// Makes all further writes fail, except to blocks that hold non-zero data. To fail, a write
+    /// must be larger than one device request (about 1 MiB), because the device reports success if
+    /// only the first page had room.
     void fail() throws IOException, InterruptedException {
         runOrSkip("sync", "-f", mounted);
         runOrSkip("fallocate", "--dig-holes", image);
@@ -83,7 +85,7 @@ final class FailingDevice implements AutoCloseable {
         Files.delete(store.resolve("filler"));
     }
 
-    /// As a start of the machine: what is in memory only is gone.
+    /// Simulates a reboot, which drops the page cache.
     void reboot() throws IOException, InterruptedException {
         runOrSkip("umount", mounted);
         mount();

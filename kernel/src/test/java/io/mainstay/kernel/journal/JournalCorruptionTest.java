@@ -14,13 +14,14 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/// A corpus of damages: no wrong byte is served, and all damage below the last mark is told.
+/// Tests many kinds of corruption: no wrong byte is served, and all corruption below the last sync
+/// mark is reported.
 class JournalCorruptionTest {
 
     private static final int SEGMENT_BYTES = JournalFixture.SMALL.segmentBytes();
     private static final int PAGE_BYTES = 4096;
 
-    /// Several segments of synced records, then `tail` records that no mark covers.
+    /// Writes several segments of synced records, then `tail` records that no mark covers.
     private static JournalFixture written(int tail) throws IOException {
         JournalFixture fixture = new JournalFixture(new SimDisk(1L << 30), 1);
         for (int i = 0; i < 150; i++) {
@@ -41,7 +42,8 @@ class JournalCorruptionTest {
         return Segment.nameOf(position / SEGMENT_BYTES);
     }
 
-    /// Opens a damaged copy. Returns true if the damage was told; else all that was served must be right.
+    /// Opens a corrupt disk. Returns true if the corruption was reported; otherwise all served data
+    /// must be correct.
     private static boolean isReported(JournalFixture fixture, SimDisk corrupt) throws IOException {
         VerifyReport report = JournalVerifier.verify(corrupt);
         TreeMap<Long, byte[]> replayed = new TreeMap<>();
@@ -78,7 +80,8 @@ class JournalCorruptionTest {
         }
     }
 
-    /// Segments are never shorter, so this is no torn write: what stood behind, marks too, is gone.
+    /// Segments have a fixed size, so this is not a torn write: the truncated records and marks are
+    /// lost.
     @Test
     void truncatedSegmentIsReportedAtAnyLength() throws IOException {
         JournalFixture fixture = written(6);
@@ -113,7 +116,8 @@ class JournalCorruptionTest {
         }
     }
 
-    /// Bytes that no record uses: the rest of a block that names a segment, and what follows a closed segment's last record.
+    /// Whether no record uses this byte: the padding of a file header, or the space after a closed
+    /// segment's last record.
     private static boolean isUnused(JournalFixture fixture, long position) throws IOException {
         int at = (int) (position % SEGMENT_BYTES);
         byte[] bytes = fixture.disk.content(fileOf(position));
@@ -188,7 +192,7 @@ class JournalCorruptionTest {
         journal.close();
     }
 
-    /// A journal that lives on files that it used before.
+    /// Returns a journal that runs on recycled files.
     private static JournalFixture recycled() throws IOException {
         JournalFixture fixture = new JournalFixture(new SimDisk(1L << 30), 4);
         for (int i = 0; i < 2_000; i++) {

@@ -41,7 +41,7 @@ class JournalDiskFaultTest {
                 .isInstanceOf(JournalFullException.class)
                 .hasMessageContaining("disk.watermark-bytes");
         journal.read(end, ByteBuffer.allocate(1_000));
-        // The reserve ends some time, and that is no failure either.
+        // The reserve runs out eventually, which does not fail the journal either.
         assertThatThrownBy(() -> appendFromReserveForever(journal))
                 .isInstanceOf(JournalFullException.class);
         assertThat(journal.hasFailed()).isFalse();

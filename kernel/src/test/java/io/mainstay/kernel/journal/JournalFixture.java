@@ -13,12 +13,12 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// A journal on a simulated disk, and the payloads that it was given.
+/// A journal on a simulated disk, and the payloads that were appended to it.
 final class JournalFixture {
 
     static final JournalConfig SMALL = new JournalConfig(64 << 10, 0);
 
-    /// By the position behind the record.
+    /// The payloads by record end position.
     final TreeMap<Long, byte[]> written = new TreeMap<>();
 
     final SimDisk disk;
@@ -79,7 +79,7 @@ final class JournalFixture {
         journal.sync();
     }
 
-    /// The records of `actual` are what was written, from the first of them to the last without a hole.
+    /// Whether `actual` is a gapless range of the written records.
     static boolean isContiguousSubset(TreeMap<Long, byte[]> written, TreeMap<Long, byte[]> actual) {
         if (actual.isEmpty()) {
             return true;

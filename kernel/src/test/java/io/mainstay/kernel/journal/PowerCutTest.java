@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.util.TreeMap;
 
-/// The current fails at any moment, again and again: what was synced is there, and nothing else than what was written.
+/// Injects repeated power failures at random moments. Synced records must survive, and only written
+/// records may appear.
 class PowerCutTest {
 
     private static final int SEEDS = Boolean.getBoolean("mainstay.long") ? 3_000 : 75;
@@ -37,7 +38,7 @@ class PowerCutTest {
                         .describedAs("seed %d: what was synced and not released", seed)
                         .containsAll(
                                 fixture.written.subMap(released, false, synced, true).keySet());
-                // What did not survive is void: its positions are given to other records.
+                // Discard the lost records, since their positions will be reused.
                 fixture.written.tailMap(fixture.journal.end(), false).clear();
                 cutBytes += fixture.journal.stats().bytesCutAtStart();
                 recycled += JournalFiles.segmentNames(fixture.disk).firstKey() > 1 ? 1 : 0;

@@ -16,7 +16,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Files for later records are made beside syncs; these wait for that only where it is far behind.
+/// Segments are preallocated concurrently with syncs, which wait only if preallocation is far
+/// behind.
 class SegmentPreallocationTest {
 
     private static final JournalConfig CONFIG = new JournalConfig(8 << 20, 0);
@@ -91,7 +92,7 @@ class SegmentPreallocationTest {
         journal.close();
     }
 
-    /// Counts what is written to files that are no segments yet, but for the block that begins one.
+    /// Counts the bytes written to spare files, except for segment headers.
     private static final class CountingDisk extends ForwardingDisk {
 
         private long spareBytes;

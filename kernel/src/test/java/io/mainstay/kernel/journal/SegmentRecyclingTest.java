@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/// Files that served before: the operating system has forgotten them, and there may be too many.
+/// Tests recycled files, which are no longer in the page cache and may be too many.
 class SegmentRecyclingTest {
 
     private static final int PAGE = 4096;
@@ -52,7 +52,7 @@ class SegmentRecyclingTest {
         return end;
     }
 
-    /// Whoever writes a part of a page that is not in memory waits for the disk to read it.
+    /// A partial write to an uncached page waits for the disk to read that page.
     @Test
     void firstWriteToAPageCoversTheWholePage() throws IOException {
         List<long[]> writes = new ArrayList<>();
@@ -90,7 +90,7 @@ class SegmentRecyclingTest {
         }
     }
 
-    /// Notes what is written to the file that records go to, but for its first block.
+    /// Records the writes to the active segment, except for its header.
     private static final class RecordingDisk extends ForwardingDisk {
         private final List<long[]> writes;
 

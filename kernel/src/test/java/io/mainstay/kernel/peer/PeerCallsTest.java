@@ -96,7 +96,7 @@ class PeerCallsTest {
         }
     }
 
-    /// Asks until the connection stands.
+    /// Retries the call until the connection is established.
     private static ByteBuffer callWhenConnected(PeerCalls calls, String request) {
         AtomicInteger tried = new AtomicInteger();
         return await().atMost(LONG)

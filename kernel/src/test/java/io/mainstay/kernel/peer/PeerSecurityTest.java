@@ -35,7 +35,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Nodes with certificates, and others without.
+/// Tests connections between nodes with and without certificates.
 class PeerSecurityTest {
 
     private static final String CLUSTER = "secured";
@@ -103,7 +103,7 @@ class PeerSecurityTest {
         two.connect(Map.of(1, ofOne));
         await().atMost(LONG).until(() -> reaches(one, 2) && reaches(two, 1));
         await().atMost(LONG).until(() -> frames.get() >= 2);
-        // A renewed certificate serves the next connection.
+        // The next connection uses the renewed certificate.
         two.enableTls(keys(2));
         one.connect(Map.of());
         one.connect(Map.of(2, ofTwo));
@@ -127,13 +127,13 @@ class PeerSecurityTest {
         refused.forEach(each -> each.connect(Map.of(1, ofOne)));
         TcpPeerLink good = link(3, keys(3));
         for (int i = 0; i < 3; i++) {
-            // Others had as many chances as this one.
+            // The other nodes had as much time to connect as this one.
             good.connect(Map.of());
             good.connect(Map.of(1, ofOne));
             await().atMost(LONG).until(() -> reaches(good, 1));
         }
         assertThat(refused).noneMatch(each -> reaches(each, 1));
-        // A node that is called must be the one that is meant, too.
+        // The called node must be the intended one too.
         assertThat(reaches(one, 2)).isFalse();
         int counted = frames.get();
         try (Socket plain = new Socket(ofOne.getAddress(), ofOne.getPort())) {
@@ -202,7 +202,7 @@ class PeerSecurityTest {
                 to) {
             from.getInputStream().transferTo(to.getOutputStream());
         } catch (IOException over) {
-            // One side ended it.
+            // One side closed the connection.
         }
     }
 

@@ -22,7 +22,7 @@ class RaftEventLoopTest {
         CLOSED
     }
 
-    /// A wake-up that was lost would cost an hour.
+    /// A lost wake-up would block for an hour.
     @ParameterizedTest
     @EnumSource
     void driverMissesNoWakeup(Sockets sockets) throws Exception {

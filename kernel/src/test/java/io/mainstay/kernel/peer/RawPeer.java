@@ -12,7 +12,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 
-/// The other side of a link, frame by frame: whatever a test wants it to say.
+/// A fake peer that sends and receives whatever raw frames a test wants.
 final class RawPeer implements AutoCloseable {
 
     static final String CLUSTER = "peers";
@@ -49,9 +49,9 @@ final class RawPeer implements AutoCloseable {
         return Unpooled.wrappedBuffer(frame);
     }
 
-    /// Takes the next connection for frames of raft groups, and says hello as the node that was called.
+    /// Accepts the next raft lane connection, and responds to its hello as the called node.
     ///
-    /// @param reads the versions of messages that this node knows
+    /// @param reads the message versions that this node supports
     static RawPeer acceptHandshake(ServerSocket server, int from, MessageVersions reads) throws IOException {
         while (true) {
             RawPeer peer = new RawPeer(server.accept());
@@ -68,25 +68,25 @@ final class RawPeer implements AutoCloseable {
                                     caller.from(),
                                     CLUSTER,
                                     reads);
-                    // What a later release adds at the end is passed over.
+                    // Fields that a later release appends are ignored.
                     peer.send(hello.encode().writeLong(4711));
                     return peer;
                 }
             } catch (IOException gone) {
-                // It waited too long to be taken; another one comes.
+                // The connection timed out before it was accepted; the link opens another.
             }
             peer.close();
         }
     }
 
-    /// Reads until the other side ends the connection.
+    /// Reads until the remote side closes the connection.
     void awaitClose() throws IOException {
         try {
             while (in.read() >= 0) {
-                // What it still has to say.
+                // Discard the remaining data.
             }
         } catch (SocketException reset) {
-            // As good.
+            // This also means that the connection is closed.
         }
     }
 

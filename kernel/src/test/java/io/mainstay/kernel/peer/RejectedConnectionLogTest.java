@@ -28,7 +28,7 @@ class RejectedConnectionLogTest {
     private final Caller loop = new Caller("127.0.0.1", 1);
     private final RejectedConnectionLog rejectionLog = new RejectedConnectionLog(loop.eventLoop());
 
-    /// A connection that seems to come from there.
+    /// A channel with a fake remote address.
     private static final class Caller extends EmbeddedChannel {
 
         private final SocketAddress from;
@@ -46,7 +46,7 @@ class RejectedConnectionLogTest {
     @BeforeEach
     void attachAppender() {
         logged.start();
-        // A simulation that runs beside this class turns the root logger off.
+        // A concurrently running simulation turns the root logger off.
         log.setLevel(ch.qos.logback.classic.Level.INFO);
         log.addAppender(logged);
         log.setAdditive(false);

@@ -49,7 +49,7 @@ class TcpPeerLinkTest {
     private final List<TcpPeerLink> links = new ArrayList<>();
     private final Map<TcpPeerLink, InetSocketAddress> addresses = new HashMap<>();
 
-    /// Notes what comes, and which connections ended.
+    /// Records received frames and closed connections.
     private static final class RecordingReceiver implements PeerLink.Receiver {
         final List<Integer> from = new CopyOnWriteArrayList<>();
         final List<ByteBuffer> frames = new CopyOnWriteArrayList<>();
@@ -108,7 +108,7 @@ class TcpPeerLinkTest {
         RecordingReceiver asked = new RecordingReceiver();
         TcpPeerLink one = listen(1, 0, asker);
         TcpPeerLink two = listen(2, 0, asked);
-        // Node 1 need not be reached from node 2 to get its answers.
+        // Node 1 gets its responses even if node 2 cannot connect to it.
         two.connect(Map.of(1, loopback(1)));
         one.connect(Map.of(2, addresses.get(two)));
         for (int i = 0; i < 300; i++) {
@@ -175,7 +175,7 @@ class TcpPeerLinkTest {
         one.connect(Map.of(2, addresses.get(two)));
         sendWhenConnected(one, 2, frame(8, 1));
         try (ServerSocket server = new ServerSocket()) {
-            // What a silent one does not survive is as long as what this one must.
+            // This connection must outlive the timeout that closes an unresponsive one.
             server.bind(loopback(0));
             one.connect(Map.of(2, addresses.get(two), 3, loopback(server.getLocalPort())));
             for (int i = 0; i < 2; i++) {
@@ -239,7 +239,7 @@ class TcpPeerLinkTest {
         sendWhenConnected(one, 2, frame(8, 2));
         await().atMost(LONG).until(() -> second.frames.size() == 1);
         sendWhenConnected(elsewhere, 1, frame(8, 3));
-        // Whom the other side strikes from its list is not heard any more.
+        // A node that is removed from the peer list is rejected.
         one.connect(Map.of());
         await().atMost(LONG).until(() -> !elsewhere.sendRequest(1, frame(8, 4)));
         assertThat(one.sendRequest(2, frame(8, 5))).isFalse();

@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
-/// The nodes of a cluster in one thread and one process: what they send waits until [#deliver] finds it due. Between two nodes it keeps its order.
+/// Simulates the nodes of a cluster on one thread. Messages are queued until [#deliver] finds them
+/// due, and stay in order between any two nodes.
 public final class InProcessNodes {
 
     private final Clock clock;
@@ -41,7 +42,7 @@ public final class InProcessNodes {
         }
     }
 
-    /// Something that reaches `to` when it is due; a node that stands still gets it later.
+    /// A message that reaches `to` when it is due. A paused node receives it later.
     private record Event(long dueNanos, long order, int to, Runnable arrival)
             implements Comparable<Event> {
         @Override
@@ -55,17 +56,17 @@ public final class InProcessNodes {
         return Objects.requireNonNull(links.get(node));
     }
 
-    /// How long everything takes from now on; nothing overtakes what was sent before.
+    /// Sets the latency of all links. No message overtakes an earlier one.
     public void delay(long ms) {
         delayMs = ms;
     }
 
-    /// The same for one way only.
+    /// Sets the latency of one direction.
     public void delay(int from, int to, long ms) {
         delays.put(List.of(from, to), ms);
     }
 
-    /// Nothing goes from one to the other any more.
+    /// Drops all messages in one direction.
     public void partition(int from, int to) {
         partitioned.add(List.of(from, to));
     }
@@ -74,7 +75,7 @@ public final class InProcessNodes {
         partitioned.clear();
     }
 
-    /// What is sent to a node that stands still waits for it.
+    /// Pauses or resumes a node. Messages to a paused node are queued.
     public void setPaused(int node, boolean paused) {
         if (paused) {
             pausedNodes.add(node);
@@ -83,12 +84,12 @@ public final class InProcessNodes {
         }
     }
 
-    /// Bytes that were sent between nodes.
+    /// Returns the bytes sent between nodes.
     public long bytes() {
         return bytes;
     }
 
-    /// Hands over what is due, and what comes of it at once.
+    /// Delivers the due messages, and any that become due as a result.
     public void deliver() {
         List<Event> later = new ArrayList<>();
         while (!events.isEmpty() && events.peek().dueNanos() <= clock.nanoTime()) {

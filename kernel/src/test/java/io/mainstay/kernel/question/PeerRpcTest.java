@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Three nodes in virtual time.
+/// Tests three nodes in virtual time.
 class PeerRpcTest {
 
     static final RpcMethod.Codec<String> TEXT =
@@ -96,7 +96,7 @@ class PeerRpcTest {
         assertThat(received).containsExactly(Optional.empty());
     }
 
-    /// As of another release.
+    /// Simulates requests from another release.
     @Test
     void unknownOrMalformedRequestFailsImmediately() {
         of(1).call(2, new RpcMethod<>(901, RpcMethod.DEFAULT_TIMEOUT_MS, TEXT, TEXT), "new", received::add);
@@ -130,7 +130,8 @@ class PeerRpcTest {
         assertThat(received).containsExactly(Optional.of("2 to 1: still there"));
     }
 
-    /// Nodes of different releases talk to each other: two kinds with one number would answer each other's questions.
+    /// Nodes of different releases call each other, so two methods with one number would handle
+    /// each other's requests.
     @Test
     void methodNumbersAreUnique() throws IllegalAccessException {
         List<Integer> numbers = new ArrayList<>();

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Two nodes on loopback with the link that production has.
+/// Tests two nodes on loopback with the production link.
 class PeerRpcTransportTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);

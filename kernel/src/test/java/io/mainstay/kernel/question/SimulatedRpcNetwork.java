@@ -13,16 +13,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
-/// Questions between three nodes of a simulation: some are lost, and some are slow.
+/// Carries RPCs between the three nodes of a simulation. It drops some and delays others.
 public final class SimulatedRpcNetwork {
 
     private static final long MS = 1_000_000;
     private static final double LOSS = 0.03;
 
-    /// The present life of each node.
+    /// The link of each node's current incarnation.
     private final TreeMap<Integer, Link> links = new TreeMap<>();
 
-    /// The link of one life of a node.
+    /// Returns the transport for one incarnation of a node.
     public RpcTransport link(SimHost host) {
         Link link = new Link(host);
         links.put(host.node(), link);

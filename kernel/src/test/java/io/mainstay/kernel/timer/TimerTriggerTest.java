@@ -21,7 +21,7 @@ class TimerTriggerTest {
     private final TimerTrigger trigger =
             new TimerTrigger(group(), clock, Duration.ofSeconds(5), () -> nextDueMs, fired::add);
 
-    /// Runs tasks at once and knows the time, nothing else.
+    /// Returns a fake group that only runs tasks immediately and reports the time.
     private RaftGroup group() {
         return (RaftGroup)
                 Proxy.newProxyInstance(

@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/// Against a sorted set, with blocks outside of the heap and snapshots in between.
+/// Compares [Timers] with a sorted set, using off-heap blocks and intermediate snapshots.
 class TimersTest {
 
     private static final Timers.Sizing SMALL = new Timers.Sizing(8, 5);

@@ -8,15 +8,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 
-/// Makes the entries of directories durable. A file that was synced is still lost in a power
-/// failure if its name, or that of a directory above it, was not.
+/// Makes directory entries durable. A synced file is still lost in a power failure if its entry, or
+/// that of a parent directory, was not synced.
 public final class Directories {
 
     private Directories() {}
 
     /// Creates a directory and its missing parents; durable on return.
     ///
-    /// @param attributes of the directory itself
+    /// @param attributes applied to the directory itself, not to its parents
     public static void create(Path directory, FileAttribute<?>... attributes) throws IOException {
         if (Files.isDirectory(directory)) {
             return;
@@ -39,7 +39,7 @@ public final class Directories {
         try (FileChannel channel = FileChannel.open(parent, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (AccessDeniedException writeOnly) {
-            // A drop box: the file system writes the entry in its own time.
+            // A write-only directory: the file system syncs the entry eventually.
         }
     }
 }

@@ -11,7 +11,7 @@ import java.lang.foreign.MemoryLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
-/// Takes space on a disk without writing it. The JDK cannot, so libc is called.
+/// Allocates disk space without writing it. The JDK has no API for that, so this class calls libc.
 ///
 /// Source: the manual of fallocate(2), "Allocating disk space".
 final class FileAllocator {
@@ -20,8 +20,9 @@ final class FileAllocator {
 
     private FileAllocator() {}
 
-    /// @param path of a file that is there
-    /// @return false if this system or this disk cannot, or has no room for all: the file may have some then
+    /// @param path an existing file
+    /// @return false if the system or disk does not support this, or lacks the space; part of it
+    ///     may then be allocated
     static boolean allocate(Path path, long bytes) {
         Linker linker = Linker.nativeLinker();
         if (linker.defaultLookup().find("fallocate").isEmpty()) {

@@ -24,7 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Files of the operating system below one directory; only their owner may read them.
+/// Implements [Disk] with the operating system's files under one directory. Only their owner may
+/// read them.
 public final class FileDisk implements Disk {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileDisk.class);
@@ -69,7 +70,8 @@ public final class FileDisk implements Disk {
                         PosixFilePermissions.asFileAttribute(OWNER_ONLY)));
     }
 
-    /// Files hold keys and what users keep secret, and the directory may have been made by somebody else.
+    /// Restricts the permissions, because files hold keys and user secrets and another user may
+    /// have created the directory.
     private static void restrictToOwner(Path path) throws IOException {
         if (Files.exists(path) && !Files.getPosixFilePermissions(path).equals(OWNER_ONLY)) {
             try {
@@ -135,8 +137,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public long usableBytes() throws IOException {
-        // Not by Files.getFileStore, which reads the list of mounts each time: this is asked at
-        // each sync.
+        // Avoid Files.getFileStore, which reads the mount table each time: this runs on every sync.
         return root.toFile().getUsableSpace();
     }
 
@@ -171,7 +172,8 @@ public final class FileDisk implements Disk {
         T run() throws IOException;
     }
 
-    /// Keeps an interrupt that is pending from closing the channel, and hands it on afterwards.
+    /// Clears a pending interrupt, so that it does not close the channel, and restores it
+    /// afterwards.
     private static <T> T uninterruptibly(IoOperation<T> call) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {
@@ -183,7 +185,7 @@ public final class FileDisk implements Disk {
         }
     }
 
-    /// @param path when it was opened
+    /// @param path the path at the time the file was opened
     private record ChannelFile(Path path, FileChannel channel, PageCacheProbe pages) implements File {
 
         ChannelFile(Path path, FileChannel channel) {
@@ -241,7 +243,7 @@ public final class FileDisk implements Disk {
         public boolean reserve(long bytes) throws IOException {
             boolean allocated = FileAllocator.allocate(path, bytes);
             if (!allocated) {
-                // A disk that has no room for all may have given some.
+                // A disk without enough space may have allocated part of it.
                 truncate(0);
             }
             return allocated;

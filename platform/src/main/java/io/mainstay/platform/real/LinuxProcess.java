@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What Linux tells of this process and the JVM does not; elsewhere -1.
+/// Reads process stats that Linux provides and the JVM does not. Returns -1 on other systems.
 public final class LinuxProcess {
 
     private static final Path LIMITS = Path.of("/proc/self/limits");
@@ -18,13 +18,13 @@ public final class LinuxProcess {
 
     private LinuxProcess() {}
 
-    /// What it has of the machine's memory.
+    /// Returns the resident set size.
     public static long residentBytes() {
         long kibibytes = number(STATUS, RESIDENT);
         return kibibytes < 0 ? -1 : kibibytes << 10;
     }
 
-    /// How many threads it may have; without a limit of its own it still has that of its machine.
+    /// Returns the thread limit of the process, or the system-wide limit if it has none.
     public static long maxThreads() {
         long own = number(LIMITS, PROCESSES);
         return own < 0 ? number(THREADS, NUMBER) : own;

@@ -7,8 +7,10 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
 
-/// Says which bytes of a file the operating system has in memory. The JDK tells that of a mapping only, so there is one from the first question on. It is never read: a disk
-/// that fails or a file that is cut would end the process. Thread-safe.
+/// Reports which bytes of a file are in the page cache. Thread-safe.
+///
+/// The JDK reports this only for a mapping, so the first query maps the file. The mapping is never
+/// read, since a disk failure or a truncated file would then crash the process.
 final class PageCacheProbe implements AutoCloseable {
 
     private final FileChannel channel;
@@ -19,7 +21,7 @@ final class PageCacheProbe implements AutoCloseable {
         this.channel = channel;
     }
 
-    /// False also for what the file did not have at the first question.
+    /// Whether the range is cached. Always false beyond the file's size at the first query.
     boolean isCached(long position, int bytes) {
         MemorySegment pages = mapped;
         if (pages == null) {

@@ -8,12 +8,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 
-/// Makes the [Platform] of a running node.
+/// Creates the [Platform] of a running node.
 public final class RealPlatform {
 
     private RealPlatform() {}
 
-    /// @param dataDirectory made if missing, for its owner only
+    /// @param dataDirectory created if missing, with owner-only permissions
     public static Platform at(Path dataDirectory) throws IOException {
         long seed = ByteBuffer.wrap(Secrets.bytes(Long.BYTES)).getLong();
         return new Platform(

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// Daemon threads of the operating system, and virtual threads.
+/// Implements [Threads] with daemon platform threads and virtual threads.
 public final class SystemThreads implements Threads {
 
     private static final Logger LOG = LoggerFactory.getLogger(SystemThreads.class);
@@ -84,12 +84,12 @@ public final class SystemThreads implements Threads {
                     LockSupport.parkNanos(wait);
                     continue;
                 }
-                // Who hurries it from here on has another call.
+                // A wake-up from here on triggers another call.
                 busy = false;
                 if (call()) {
                     busy = true;
                 }
-                // A late call is not made up for.
+                // Missed calls are not made up.
                 last = Math.max(last + interval, System.nanoTime() - period);
             }
         }
@@ -125,7 +125,7 @@ public final class SystemThreads implements Threads {
         };
     }
 
-    /// @param stopSignal tells the thread's body to end
+    /// @param stopSignal signals the thread's body to stop
     private record ThreadHandle(Thread thread, Runnable stopSignal) implements Handle {
         @Override
         public void close() {

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// A disk that hands every call to another one: a test overrides those that are to differ.
+/// Delegates every call to another disk. A test overrides the methods that should differ.
 public class ForwardingDisk implements Disk {
 
     private final Disk disk;
@@ -68,7 +68,7 @@ public class ForwardingDisk implements Disk {
         return disk.describe(name);
     }
 
-    /// The same for an open file.
+    /// Delegates every call to another open file.
     public static class ForwardingFile implements File {
 
         private final File file;

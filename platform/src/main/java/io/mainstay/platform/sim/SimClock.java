@@ -4,7 +4,7 @@ import io.mainstay.platform.Clock;
 
 import java.time.Duration;
 
-/// A clock that moves only when told. Any thread.
+/// A clock that advances only when the test advances it. Thread-safe.
 public final class SimClock implements Clock {
 
     private long wallMs;
@@ -25,7 +25,7 @@ public final class SimClock implements Clock {
         return nanoTime;
     }
 
-    /// Lets time pass; both clocks move. Never backwards.
+    /// Advances both the wall clock and monotonic time. `time` must not be negative.
     public synchronized void advance(Duration time) {
         if (time.isNegative()) {
             throw new IllegalArgumentException("cannot advance the clock by a negative duration: " + time);
@@ -33,7 +33,7 @@ public final class SimClock implements Clock {
         nanoTime += time.toNanos();
     }
 
-    /// Somebody sets the wall clock, in either direction; monotonic time is not touched.
+    /// Adjusts the wall clock in either direction, without affecting monotonic time.
     public synchronized void jumpWall(Duration by) {
         wallMs += by.toMillis();
     }

@@ -15,14 +15,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// A disk in memory that keeps apart what is seen and what is durable.
+/// An in-memory disk that tracks visible and durable state separately.
 ///
-/// - [#powerCut] loses bytes that no [File#sync()] covered (any subset of the writes survives, torn at sectors of 512 bytes) and names that
-///   no [#syncDirectory(String)] covered (any subset of makings, renamings and deletions survives, in their order).
-/// - [#killProcess()] loses nothing: the operating system has the bytes.
-/// - A sync that [fails][#failNextSync()] leaves its bytes seen and no longer written by any later sync, as on Linux: the next power cut takes them.
+/// - [#powerCut] loses data that no [File#sync()] covered: any subset of the writes survives, torn
+///   at 512-byte sectors. It also loses directory changes that no [#syncDirectory(String)] covered:
+///   any subset of the creates, renames and deletes survives, in order.
+/// - [#killProcess()] loses nothing, since the operating system has the data.
+/// - A [failed][#failNextSync()] sync leaves its data visible, but no later sync writes it, as on
+///   Linux. The next power failure loses it.
 ///
-/// After both, files opened before throw and the disk can be opened anew. Everything is guarded by the disk; any thread.
+/// After a power failure or a kill, files opened earlier throw, and the disk can be reopened.
+/// Thread-safe: all state is guarded by the disk.
 public final class SimDisk implements Disk {
 
     private static final long MAX_FILE_BYTES = 1L << 30;
@@ -38,12 +41,13 @@ public final class SimDisk implements Disk {
     private boolean failNextWrite;
     private long syncs;
 
-    /// @param totalBytes size of the disk; a write that does not fit fails as on a full file system
+    /// @param totalBytes the size of the disk; a write that does not fit fails as on a full file
+    ///     system
     public SimDisk(long totalBytes) {
         this.totalBytes = totalBytes;
     }
 
-    /// The current fails. What was not synced survives by chance.
+    /// Simulates a power failure. Unsynced changes survive at random.
     public synchronized void powerCut(RandomGenerator random) {
         double survivalRate = random.nextDouble();
         for (DirectoryChange change : unsynced) {
@@ -63,7 +67,7 @@ public final class SimDisk implements Disk {
         killProcess();
     }
 
-    /// The process ends without a word; what it wrote is seen by the next one.
+    /// Simulates a process crash. The next process sees everything that was written.
     public synchronized void killProcess() {
         incarnation++;
         locks.clear();
@@ -71,39 +75,41 @@ public final class SimDisk implements Disk {
         failNextWrite = false;
     }
 
-    /// The next sync of a file fails, and what it should have covered is durable only if it is written again.
+    /// Makes the next file sync fail. The data that it covered becomes durable only if it is
+    /// rewritten.
     public synchronized void failNextSync() {
         failNextSync = true;
     }
 
-    /// The next write to a file fails.
+    /// Makes the next file write fail.
     public synchronized void failNextWrite() {
         failNextWrite = true;
     }
 
-    /// Somebody else's files take `bytes` of the disk.
+    /// Sets the space that other programs' files use.
     public synchronized void setUsedByOthers(long bytes) {
         usedByOthers = bytes;
     }
 
-    /// Successful syncs of files so far.
+    /// Returns the number of successful file syncs.
     public synchronized long syncs() {
         return syncs;
     }
 
-    /// The bytes of a file as a reader sees them.
+    /// Returns the visible content of a file.
     public synchronized byte[] content(String name) throws IOException {
         return node(name).content();
     }
 
-    /// Replaces the bytes of a file, durable at once: how a test damages it. Makes the file if need be.
+    /// Replaces the content of a file durably, and creates the file if necessary. Tests use this to
+    /// corrupt a file.
     public synchronized void replace(String name, byte[] bytes) {
         SimInode node = visible.computeIfAbsent(name, missing -> new SimInode());
         durable.put(name, node);
         node.replace(bytes);
     }
 
-    /// A disk of its own with the same files, all durable.
+    /// Returns an independent disk with the same files, all durable.
     public synchronized SimDisk copy() {
         SimDisk copy = new SimDisk(totalBytes);
         visible.forEach((name, node) -> copy.visible.put(name, node.copy()));
@@ -217,12 +223,12 @@ public final class SimDisk implements Disk {
         return slash < 0 ? "" : name.substring(0, slash);
     }
 
-    /// A making (`from` is `null`), a deletion (`to` is `null`) or a renaming.
+    /// A create (`from` is `null`), a delete (`to` is `null`) or a rename.
     private record DirectoryChange(SimInode node, @Nullable String from, @Nullable String to) {
 
         void apply(TreeMap<String, SimInode> names) {
             if (from != null && !names.remove(from, node)) {
-                // An earlier change of this name did not survive: neither does this one, but the
+                // An earlier change of this name did not survive, so this one does not either. The
                 // file is not lost.
                 return;
             }

@@ -7,10 +7,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Content of one simulated file: what a reader sees, what is durable, and the writes in between. Guarded by the disk.
+/// The content of one simulated file: its visible state, its durable state, and the unsynced
+/// writes. Guarded by the disk.
 final class SimInode {
 
-    /// What a disk writes wholly or not at all.
+    /// The unit of atomic writes.
     static final int SECTOR_BYTES = 512;
 
     private final Content visible = new Content();
@@ -53,19 +54,21 @@ final class SimInode {
         unsynced.clear();
     }
 
-    /// The system takes what it could not write for written: readers go on seeing it, no later sync covers it, and the next power cut takes it.
+    /// Treats the unsynced writes as written, as Linux does. They stay visible, no later sync
+    /// covers them, and the next power failure loses them.
     void failSync() {
         unsynced.clear();
     }
 
-    /// Replaces the content, durable at once: how a test damages a file.
+    /// Replaces the content durably. Tests use this to corrupt a file.
     void replace(byte[] bytes) {
         visible.replace(bytes);
         durable.replace(bytes);
         unsynced.clear();
     }
 
-    /// What the platters hold when the current comes back: of each unsynced write all, nothing, or some of its sectors.
+    /// Simulates a power failure. Each unsynced write survives completely, in some sectors, or not
+    /// at all.
     void powerCut(RandomGenerator random) {
         List<Change> pending = List.copyOf(unsynced);
         double survivalRate = random.nextDouble();
@@ -103,7 +106,7 @@ final class SimInode {
     @SuppressWarnings("ArrayRecordComponent")
     private record Change(int position, byte @Nullable [] bytes) {}
 
-    /// Bytes up to `size`; zeros behind.
+    /// The bytes up to `size`, followed by zeros.
     private static final class Content {
         private byte[] bytes = new byte[0];
         private int size;

@@ -1,6 +1,7 @@
-/// A clock that stands still and a disk that forgets: the outside world of a test that can be played again.
+/// A manually advanced clock and a disk that loses unsynced data: the environment for reproducible
+/// tests.
 ///
-/// Nothing here reads the real clock, a real file or unseeded randomness. Start with [SimDisk].
+/// Nothing here uses the real clock, real files or unseeded randomness. Start with [SimDisk].
 @NullMarked
 package io.mainstay.platform.sim;
 

@@ -16,7 +16,8 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BiFunction;
 
-/// An interrupt closes a `FileChannel` for everybody: none may reach a thread that uses files.
+/// An interrupt closes a `FileChannel` for all its users, so none may reach a thread that uses
+/// files.
 class InterruptTest {
 
     @TempDir Path directory;

@@ -20,7 +20,7 @@ class ReservedFileTest {
     @Test
     void reservedFileHasItsSizeAndReadsAsZeros() throws IOException {
         try (Disk.File file = new FileDisk(directory).open("a file", true)) {
-            // Some file systems cannot.
+            // Some file systems do not support this.
             boolean allocated = file.reserve(BYTES);
             assertThat(file.size()).isEqualTo(allocated ? BYTES : 0);
             file.write(ByteBuffer.wrap(new byte[] {7}), BYTES - 1);
@@ -36,8 +36,8 @@ class ReservedFileTest {
     @Test
     void failedReservationLeavesTheFileUnchanged() throws IOException {
         try (Disk.File file = new FileDisk(directory).open("a file", true)) {
-            // No file can be that long, so it is refused at once. To ask for more than there is
-            // would take what others need, if only for a moment.
+            // No file can be this long, so the call fails at once. Requesting just more than the
+            // free space would briefly take space that other processes need.
             assertThat(file.reserve(Long.MAX_VALUE)).isFalse();
             assertThat(file.size()).isZero();
         }

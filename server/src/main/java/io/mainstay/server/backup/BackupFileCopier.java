@@ -17,12 +17,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The files of a data directory that a backup holds as they are: all but the journal, whose records it holds, and what belongs to the process that runs.
+/// Copies the files of a data directory into a backup unchanged. Skips the journal, which is copied
+/// record by record, and the files that belong to the running process.
 final class BackupFileCopier {
 
     private static final int CHUNK_BYTES = 1 << 20;
 
-    /// Addresses and keys of a cluster's nodes are nothing for another cluster.
+    /// The addresses and keys of a cluster's nodes must not reach another cluster.
     private static final Set<String> EXCLUDED =
             Set.of(
                     "journal",
@@ -41,7 +42,8 @@ final class BackupFileCopier {
         this.directory = directory;
     }
 
-    /// Names with `/`, sorted, without those that are being written.
+    /// Returns the relative paths, separated by `/` and sorted, without files that are still being
+    /// written.
     private List<String> fileNames() throws IOException {
         while (true) {
             try {
@@ -50,7 +52,7 @@ final class BackupFileCopier {
                 if (!(e.getCause() instanceof NoSuchFileException)) {
                     throw e.getCause();
                 }
-                // A file went while they were listed.
+                // A file was deleted during the listing: retry.
             }
         }
     }
@@ -71,7 +73,8 @@ final class BackupFileCopier {
         return !copied.containsAll(fileNames());
     }
 
-    /// Copies what was not there before. What goes away meanwhile is not needed any more: something new has taken its place.
+    /// Copies the files that were not copied yet. A file that is deleted meanwhile is no longer
+    /// needed, because a newer file has replaced it.
     void copyNewFiles(BackupFrameWriter to) throws IOException {
         for (String name : fileNames()) {
             if (copied.add(name)) {

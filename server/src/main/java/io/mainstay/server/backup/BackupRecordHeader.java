@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// What stands before the bytes of a record of the journal in a backup.
+/// The header that precedes each journal record in a backup.
 record BackupRecordHeader(RecordType type, int group, long baseOffset, long lastOffset, int epoch) {
 
     private static final int BYTES = 1 + Integer.BYTES + 2 * Long.BYTES + Integer.BYTES;
@@ -22,7 +22,7 @@ record BackupRecordHeader(RecordType type, int group, long baseOffset, long last
                 .flip();
     }
 
-    /// Leaves `payload` at the record's own bytes.
+    /// Leaves `payload` positioned at the record's own bytes.
     static BackupRecordHeader decode(ByteBuffer payload) throws IOException {
         int number = payload.get();
         RecordType type =

@@ -33,23 +33,24 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Makes a data directory of a backup: the files as they were, and a new journal with the same
+/// Creates a data directory from a backup: the files unchanged, and a new journal with the same
 /// records.
 ///
-/// While the file [#UNFINISHED_MARKER] is there no node starts on the directory, so one that a
-/// crash or a full disk left half done is never taken for a node; the same command begins it again.
-/// The directory belongs to a new cluster.
+/// No node starts on the directory while the file [#UNFINISHED_MARKER] exists. So a restore that a
+/// crash or a full disk interrupted is never mistaken for a node, and the same command restarts it.
+/// The restored directory belongs to a new cluster.
 public final class BackupRestorer {
 
-    /// Its presence means that a restore began here and did not come to its end.
+    /// The marker file of a restore that has started and not finished.
     public static final String UNFINISHED_MARKER = DataDirectoryValidator.RESTORE_UNFINISHED;
 
-    /// What a directory may have that holds nothing: the lock of a restore that was refused, and the folder of a file system of its own.
+    /// Entries that an empty directory may contain: the lock file of a rejected restore, and the
+    /// `lost+found` of a dedicated file system.
     private static final Set<String> IGNORED_ENTRIES = Set.of("lock", "lost+found");
 
     private static final String IDENTITY = "identity";
 
-    /// What a file of a data directory may be called: nothing that leads out of it.
+    /// Allows only file names that cannot escape the data directory.
     private static final Pattern SAFE_FILE_NAME =
             Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]*(/[A-Za-z0-9_-][A-Za-z0-9._-]*)*");
 
@@ -73,10 +74,10 @@ public final class BackupRestorer {
         this.header = header;
     }
 
-    /// Reads a whole backup and changes nothing.
+    /// Reads a whole backup to verify it, without changing anything.
     ///
-    /// @param name of the backup, for messages
-    /// @throws IOException with a sentence for people if it could not be restored
+    /// @param name the backup's name, for error messages
+    /// @throws IOException with a user-facing message if the backup could not be restored
     public static BackupHeader verify(InputStream backup, String name) throws IOException {
         BackupFrameReader frames = new BackupFrameReader(backup, name);
         BackupHeader header = readHeader(frames, name);
@@ -98,10 +99,11 @@ public final class BackupRestorer {
         return BackupHeader.decode(first);
     }
 
-    /// Durable on return.
+    /// Restores a backup. The result is durable on return.
     ///
-    /// @param directory new, empty, or left by a restore that did not come to its end
-    /// @throws IOException with a sentence for people; a directory that was begun is refused by every start
+    /// @param directory a new or empty directory, or one left by an unfinished restore
+    /// @throws IOException with a user-facing message; no node starts on a partly restored
+    ///     directory
     public static BackupHeader restoreInto(Path directory, InputStream backup, String name)
             throws IOException {
         BackupFrameReader frames = new BackupFrameReader(backup, name);
@@ -149,7 +151,7 @@ public final class BackupRestorer {
         }
     }
 
-    /// Removes what an earlier try left.
+    /// Removes the leftovers of an earlier attempt.
     private static void clear(Path directory) throws IOException {
         if (!Files.exists(directory.resolve(UNFINISHED_MARKER))) {
             return;
@@ -198,7 +200,7 @@ public final class BackupRestorer {
         disk.syncDirectory("");
     }
 
-    /// The other voters of the cluster that it is a copy of are none of the new one's.
+    /// Drops the other voters of the original cluster, which are not members of the new one.
     private void forceNewCluster() throws IOException {
         try (SegmentedJournal restored =
                 SegmentedJournal.open(new JournalConfig(header.segmentBytes(), 0), platform)) {

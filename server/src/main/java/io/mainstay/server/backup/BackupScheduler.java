@@ -35,10 +35,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Makes backups by itself, at some hours of the day, and keeps the latest of them. The files say when one was made last, so a node that was off at the hour makes it when it
-/// starts, and the first one at once.
+/// Creates backups at configured hours of the day and keeps the newest ones. The file names record
+/// when the last backup was created. So a node that was down at the hour catches up when it starts,
+/// and the first backup is created immediately.
 ///
-/// A file gets its name when all of it is written, synced and read again: whatever bears the name is a whole backup.
+/// A file gets its final name only after it is written, synced and read back, so every file with
+/// such a name is a complete backup.
 public final class BackupScheduler implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
@@ -49,12 +51,12 @@ public final class BackupScheduler implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 20;
     private static final DateTimeFormatter TIMESTAMP_FORMAT = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssX");
 
-    /// @param directory gets the backups; made if missing
-    /// @param hours of the day at which one is made, 0 to 23, in `zone`
-    /// @param keep how many stay, at least 1
+    /// @param directory the backup directory; created if missing
+    /// @param hours the hours of the day at which a backup is due, 0 to 23, in `zone`
+    /// @param keep the number of backups to retain, at least 1
     public record Plan(Path directory, SortedSet<Integer> hours, int keep, ZoneId zone) {
 
-        /// What the settings ask for; empty if the node makes none.
+        /// Reads the plan from the settings; empty if scheduled backups are off.
         public static Optional<Plan> of(SettingValues settings) {
             SortedSet<Integer> hours = new TreeSet<>();
             settings.list("backup.hours").forEach(hour -> hours.add(Integer.valueOf(hour)));
@@ -72,7 +74,7 @@ public final class BackupScheduler implements AutoCloseable {
     /// Writes one backup.
     @FunctionalInterface
     public interface Source {
-        /// @throws IOException with a sentence for people
+        /// @throws IOException with a user-facing message
         void write(OutputStream to) throws IOException;
     }
 
@@ -84,7 +86,7 @@ public final class BackupScheduler implements AutoCloseable {
     private Instant nextAttempt = Instant.MIN;
     private Threads.Handle task = () -> {};
 
-    /// @param node its name, which begins the names of the files
+    /// @param node the node name, used in the prefix of the file names
     BackupScheduler(Plan plan, String node, Source source, Clock clock) {
         this.plan = plan;
         this.source = source;
@@ -92,7 +94,7 @@ public final class BackupScheduler implements AutoCloseable {
         this.prefix = "mainstay-" + node.replaceAll("[^\\p{L}\\p{N}._-]", "_") + "-";
     }
 
-    /// Begins to look at the clock.
+    /// Starts the periodic check.
     public static BackupScheduler start(
             Plan plan, String node, NodeBackupWriter writer, Clock clock, Threads threads) {
         BackupScheduler schedule = new BackupScheduler(plan, node, writer::write, clock);
@@ -100,12 +102,12 @@ public final class BackupScheduler implements AutoCloseable {
         return schedule;
     }
 
-    /// Why the last one that was due is not there, a part of a sentence; empty if it is.
+    /// Returns the reason why the last due backup failed, as a message fragment; empty if it
+    /// succeeded.
     public String failure() {
         return failure;
     }
 
-    /// Makes a backup if one is due.
     void runIfDue() {
         Instant now = Instant.ofEpochMilli(clock.wallMs());
         if (now.isBefore(nextAttempt)) {
@@ -127,7 +129,7 @@ public final class BackupScheduler implements AutoCloseable {
         }
     }
 
-    /// The latest of the hours that has come.
+    /// Returns the most recent scheduled time.
     private Instant lastDue(Instant now) {
         ZonedDateTime hour = now.atZone(plan.zone()).truncatedTo(ChronoUnit.HOURS);
         while (!plan.hours().contains(hour.getHour())) {
@@ -161,7 +163,7 @@ public final class BackupScheduler implements AutoCloseable {
                     plan.directory()
                             .resolve(prefix + TIMESTAMP_FORMAT.format(now.atZone(ZoneOffset.UTC)) + ".backup");
             Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
-            // Before older backups are deleted.
+            // The rename must be durable before older backups are deleted.
             Directories.syncParent(target);
             return target;
         } finally {
@@ -176,7 +178,7 @@ public final class BackupScheduler implements AutoCloseable {
         }
     }
 
-    /// This node's own, the oldest first. Other files of the folder are nobody's business here.
+    /// Lists this node's backups, oldest first. Ignores other files in the directory.
     private List<Path> listBackups() throws IOException {
         try (Stream<Path> files = Files.list(plan.directory())) {
             return files.filter(file -> parseTime(file).isPresent())

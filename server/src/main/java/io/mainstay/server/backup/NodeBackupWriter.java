@@ -27,12 +27,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.function.Consumer;
 
-/// Copies a running node as a power cut at one moment would leave it.
+/// Writes a crash-consistent backup of a running node: the state that a power failure would leave.
 ///
-/// First come the files that snapshots need, then the journal up to a position that is synced. The
-/// kernel keeps both meanwhile, see [RaftGroups#pinFiles], and clients are served as ever. As one
-/// position cuts the logs of all raft groups, nothing that was answered before is missing in one
-/// and there in another. A node of several first waits until it has what the others answered.
+/// The files that snapshots need come first, then the journal up to a synced position. The kernel
+/// retains both meanwhile (see [RaftGroups#pinFiles]), and clients are served as usual. One
+/// position cuts the logs of all raft groups, so no acknowledged change is present in one log and
+/// missing from another. A node in a cluster first waits until it has everything that the other
+/// nodes acknowledged.
 public final class NodeBackupWriter implements NodeBackup {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeBackupWriter.class);
@@ -80,7 +81,7 @@ public final class NodeBackupWriter implements NodeBackup {
                         });
     }
 
-    /// Writes one and returns when it is whole.
+    /// Writes one backup and returns when it is complete.
     void write(OutputStream to) throws IOException {
         SnapshotLoadPolicy.requireLoaded(groups);
         if (!groups.isStandalone()) {
@@ -115,7 +116,7 @@ public final class NodeBackupWriter implements NodeBackup {
         do {
             files.copyNewFiles(frames);
             end = journal.synced();
-            // A snapshot that came meanwhile may be the one that the journal speaks of.
+            // The journal may refer to a snapshot that was created meanwhile.
         } while (files.hasNewFiles());
         try {
             journal.replay(end, new RecordCopier(frames));

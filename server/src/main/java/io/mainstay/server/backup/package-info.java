@@ -1,5 +1,5 @@
-/// Backups of a whole node: [NodeBackupWriter] copies what a start would need while the node runs,
-/// [BackupRestorer] makes a data directory of it.
+/// Backup and restore of a whole node. Start with [NodeBackupWriter], which copies everything that
+/// a start needs while the node runs. [BackupRestorer] creates a data directory from a backup.
 @NullMarked
 package io.mainstay.server.backup;
 

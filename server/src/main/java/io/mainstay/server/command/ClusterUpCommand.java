@@ -24,7 +24,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
-/// `mainstay cluster up`: several nodes on this machine, each a process of its own, until Ctrl-C.
+/// `mainstay cluster up`: runs several nodes on this machine, each in its own process, until
+/// Ctrl-C.
 @Command(
         name = "up",
         description = {
@@ -87,7 +88,7 @@ public final class ClusterUpCommand implements Callable<Integer> {
             start(all);
             print(all);
             for (LocalNodeProcess node : all) {
-                // One that ends by itself, or is killed to see what happens, ends nothing else.
+                // A node that exits, or is killed as an experiment, does not stop the others.
                 node.awaitExit();
             }
             return ExitCode.OK;
@@ -98,7 +99,8 @@ public final class ClusterUpCommand implements Callable<Integer> {
         }
     }
 
-    /// Those that were in the cluster start together, since one alone may not be served; newcomers are invited after that.
+    /// Starts the existing members together, because one alone may have no quorum. Invites new
+    /// nodes afterwards.
     private static void start(List<LocalNodeProcess> all) throws IOException, InterruptedException {
         LocalNodeProcess first = all.getFirst();
         List<LocalNodeProcess> existing = new ArrayList<>(all.stream().filter(LocalNodeProcess::isExistingMember).toList());
@@ -144,7 +146,7 @@ public final class ClusterUpCommand implements Callable<Integer> {
     }
 
     private static void stopAll(List<LocalNodeProcess> all) {
-        // Together: the last one alone has nobody to hand its groups over to.
+        // Stop them in parallel: the last node would have no peer to transfer its leadership to.
         List<Thread> stoppers = new ArrayList<>();
         for (LocalNodeProcess node : List.copyOf(all)) {
             stoppers.add(Thread.ofVirtual().start(node::stop));

@@ -5,7 +5,7 @@ import picocli.CommandLine.Help.Ansi;
 
 import java.util.LinkedHashSet;
 
-/// The reference page of all commands, as Markdown, made from their own help.
+/// Generates the Markdown reference page of all commands from their help texts.
 public final class CommandReferencePage {
 
     private CommandReferencePage() {}

@@ -21,7 +21,8 @@ import picocli.CommandLine.Spec;
         footer = {"  source <(mainstay completion bash)", "  source <(mainstay completion zsh)"})
 public final class CompletionCommand implements Runnable {
 
-    /// Where nothing else is known, names are asked of the node. They come quoted, and nothing here expands them.
+    /// Falls back to fetching names from the node. The names arrive quoted, and this script does
+    /// not expand them.
     private static final String NAME_COMPLETION =
             """
 

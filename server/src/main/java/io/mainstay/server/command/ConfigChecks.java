@@ -14,12 +14,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Checks of what is configured: ports, addresses, TLS.
+/// The `doctor` checks of the configuration: ports, addresses and TLS.
 final class ConfigChecks {
 
     private static final DoctorFinding TLS_ON = DoctorFinding.ok("tls", "on");
 
-    /// A certificate that ends sooner is worth a word.
+    /// A certificate that expires within this time causes a warning.
     private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
     private ConfigChecks() {}
@@ -49,7 +49,7 @@ final class ConfigChecks {
                 : DoctorFinding.ok("bind", config.bind() + " is reachable only from this machine");
     }
 
-    /// @param now what the end of the certificate is compared with
+    /// @param now the time to compare the certificate's expiry with
     static DoctorFinding checkTls(NodeConfig config, Instant now) {
         TlsKeyFiles tls = config.tls();
         if (tls == null) {
@@ -93,7 +93,7 @@ final class ConfigChecks {
                         "Set http.enabled to true.");
     }
 
-    /// @param name of the port in the configuration
+    /// @param name the port's name in the configuration
     static DoctorFinding checkPort(String name, String bind, int port) {
         String id = "port-" + name;
         if (port == 0) {

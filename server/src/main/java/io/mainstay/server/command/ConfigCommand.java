@@ -93,7 +93,7 @@ public final class ConfigCommand {
             table.print(out());
         }
 
-        /// Without the credentials of URLs.
+        /// Masks the credentials in URLs.
         private static String redacted(Value value) {
             return value.text().replaceAll("://[^/@,]*@", "://***@");
         }

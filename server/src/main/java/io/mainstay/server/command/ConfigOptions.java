@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The layers of the configuration as options.
+/// The command-line options that select or override the configuration.
 final class ConfigOptions {
 
     private static final Path DEFAULT_FILE = Path.of("mainstay.yaml");
@@ -54,7 +54,7 @@ final class ConfigOptions {
             description = "Sets one key; overrides the environment and the file. May be repeated.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
-    /// Sets a key as `-X` does, for a flag of one command.
+    /// Sets a key as `-X` does, for a command-specific flag.
     void set(String key, String value) {
         settings.put(key, value);
     }

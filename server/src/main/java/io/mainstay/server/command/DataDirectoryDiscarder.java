@@ -19,9 +19,11 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Puts aside what is in a data directory that cannot go into the cluster that its node is to join: into a folder beside, where people may look at it and delete it.
+/// Implements `start --discard`: moves data that cannot join the target cluster into a
+/// subdirectory, where the operator can inspect and delete it.
 ///
-/// The same command line stays good: once the node has joined there is nothing to put aside any more.
+/// The same command line stays safe to reuse: once the node has joined, there is nothing to
+/// discard.
 final class DataDirectoryDiscarder {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryDiscarder.class);
@@ -32,9 +34,9 @@ final class DataDirectoryDiscarder {
 
     private DataDirectoryDiscarder() {}
 
-    /// Does nothing if the directory is empty, or that of a member.
+    /// Does nothing if the directory is empty or belongs to a cluster member.
     ///
-    /// @throws IOException with a sentence for people
+    /// @throws IOException with a user-facing message
     static void discardIfObsolete(NodeConfig config) throws IOException {
         Path directory = config.dataDir();
         if (!Files.isDirectory(directory)) {
@@ -53,8 +55,8 @@ final class DataDirectoryDiscarder {
             throw new IOException("Another node is running on the data directory " + directory);
         }
         try (lock) {
-            // A crash in between leaves a directory on which no node starts, and the same line goes
-            // on.
+            // If the process crashes in between, no node starts on the directory, and the same
+            // command resumes the move.
             ClusterDirectory.markRemoved(platform.disk());
             Path target =
                     Files.createDirectories(

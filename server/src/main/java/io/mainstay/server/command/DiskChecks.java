@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Checks of the data directory's disk. What they write they remove.
+/// The `doctor` checks of the data directory's disk. They delete every file that they write.
 final class DiskChecks {
 
     static final double SLOW_SYNC_MS = 20;
@@ -19,7 +19,7 @@ final class DiskChecks {
 
     private DiskChecks() {}
 
-    /// @param directory of the node, which may not exist yet
+    /// @param directory the node's data directory, which may not exist yet
     static List<DoctorFinding> checkAll(Path directory, long watermarkBytes, long segmentBytes) {
         Path existing = nearestExisting(directory.toAbsolutePath());
         List<DoctorFinding> findings = new ArrayList<>();
@@ -78,7 +78,7 @@ final class DiskChecks {
                         "Put data.dir on a local SSD.");
     }
 
-    /// Median of some synced writes into a file that has its blocks already.
+    /// Measures the median time of synced writes to a file whose blocks are already allocated.
     private static double medianSyncMs(Path directory) throws IOException {
         Path file = Files.createTempFile(directory, ".mainstay-doctor", ".tmp");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

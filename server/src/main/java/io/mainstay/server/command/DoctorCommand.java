@@ -24,7 +24,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/// `mainstay doctor`: looks at this machine and the configuration before a node suffers from them.
+/// `mainstay doctor`: checks this machine and the configuration for problems that would affect a
+/// node.
 @Command(
         name = "doctor",
         description = "Checks the machine and the configuration; exit code 1 if a check fails.",

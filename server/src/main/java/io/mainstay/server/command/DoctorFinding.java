@@ -1,12 +1,12 @@
 package io.mainstay.server.command;
 
-/// What a check of the doctor says.
+/// The result of one `doctor` check.
 ///
-/// @param id stable, for scripts and searches
-/// @param fix what to do, empty if it is well
+/// @param id a stable identifier, for scripts and searches
+/// @param fix the suggested action; empty if the check passed
 public record DoctorFinding(String id, Level level, String cause, String fix) {
 
-    /// How bad it is; only [#BAD] changes the exit code.
+    /// The severity. Only [#BAD] changes the exit code.
     public enum Level {
         OK,
         WARN,

@@ -26,7 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/// `mainstay journal`: looks into the files of a node that is stopped; changes nothing.
+/// `mainstay journal`: inspects the journal of a stopped node. Read-only.
 @Command(
         name = "journal",
         description = "Inspects the journal of a stopped node (read-only).",
@@ -45,7 +45,7 @@ public final class JournalCommand {
             description = "Shows this help.")
     private boolean help;
 
-    /// What to do about a journal that is damaged, for every command that opens one.
+    /// Builds the error for a corrupt journal. Shared by all commands that open a journal.
     static CliException corruptJournalError(CorruptJournalException corrupt, NodeConfig config) {
         return new CliException(
                 ExitCode.FAILED,
@@ -56,7 +56,7 @@ public final class JournalCommand {
                 corrupt);
     }
 
-    /// A command on the journal of one data directory.
+    /// Base class of the subcommands that read the journal of one data directory.
     abstract static class JournalSubcommand implements Callable<Integer> {
 
         @Option(

@@ -22,11 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// One node of [ClusterUpCommand]: a process with the Java, the flags and the class path of this one.
-/// The launcher therefore starts `cluster up` with the flags of `start`.
+/// One node of [ClusterUpCommand]: a child process with this JVM's executable, flags and class
+/// path. The launcher therefore runs `cluster up` with the JVM flags of `start`.
 final class LocalNodeProcess {
 
-    /// Between the ports of two nodes.
+    /// The distance between the ports of two consecutive nodes.
     private static final int PORT_STEP = 100;
 
     private static final String PEER_PORT = "peer.port";
@@ -47,17 +47,18 @@ final class LocalNodeProcess {
         this.settings = settings;
     }
 
-    /// Writes the configuration with which it can be started alone, too.
+    /// Creates a node and writes its configuration file, with which it can also be started on its
+    /// own.
     ///
-    /// @param number from 1 on
-    /// @param common what all nodes are set to
+    /// @param number the node's number, starting at 1
+    /// @param common the settings shared by all nodes
     static LocalNodeProcess of(Path home, int number, Map<String, String> common) throws IOException {
         String name = "node-" + number;
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("node.id", name);
         int portOffset = PORT_STEP * (number - 1);
-        // The first has the usual ones without being told: where another program listens already,
-        // it does without that protocol.
+        // The first node uses the default ports implicitly, so it skips a protocol whose port
+        // another program already uses.
         if (number > 1) {
             for (HeadFactory head : ServerModules.MAINSTAY.heads()) {
                 for (HeadPort port : head.ports()) {
@@ -93,17 +94,16 @@ final class LocalNodeProcess {
         return running == null ? 0 : running.pid();
     }
 
-    /// By the name of the port; empty before it is ready.
+    /// Returns the addresses by port name; empty until the node is ready.
     Map<String, String> addresses() {
         return addresses;
     }
 
-    /// Whether it was in the cluster before.
     boolean isExistingMember() {
         return Files.exists(home.resolve(name).resolve("identity"));
     }
 
-    /// @param extraArguments options
+    /// @param extraArguments additional options for `start`
     void start(List<String> extraArguments) throws IOException {
         Files.deleteIfExists(file(".json"));
         List<String> command = new ArrayList<>();
@@ -128,9 +128,10 @@ final class LocalNodeProcess {
         Files.writeString(file(".pid"), started.pid() + "\n");
     }
 
-    /// Waits as long as the process runs: a start that makes no progress ends by itself.
+    /// Waits for the ready file as long as the process runs. A node whose startup makes no progress
+    /// exits by itself.
     ///
-    /// @throws IOException if it ended: its log says why
+    /// @throws IOException if the process exited; its log has the reason
     void awaitReady() throws IOException, InterruptedException {
         while (true) {
             if (Files.exists(file(".json"))) {
@@ -154,7 +155,7 @@ final class LocalNodeProcess {
                 URI.create(String.valueOf(addresses.get("http"))), null, null, REQUEST_TIMEOUT);
     }
 
-    /// Waits until it ends by itself, or by somebody else.
+    /// Waits until the process exits or is killed.
     void awaitExit() {
         Process running = process;
         if (running != null) {
@@ -162,7 +163,7 @@ final class LocalNodeProcess {
         }
     }
 
-    /// Ends it in order; waits for that, but not for ever.
+    /// Stops the process gracefully, and kills it after a timeout.
     void stop() {
         Process running = process;
         if (running != null) {

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Checks of the machine and the JVM. Each takes what it judges, so that a test can provoke it.
+/// The `doctor` checks of the machine and the JVM. Each check takes its input as a parameter, so
+/// that a test can trigger it.
 final class MachineChecks {
 
     static final long MIN_FILES = 4_096;
@@ -54,7 +55,7 @@ final class MachineChecks {
                         "Give the node at least two processors.");
     }
 
-    /// @param limits content of /proc/self/limits, empty where there is none
+    /// @param limits the content of /proc/self/limits; empty if the system has no such file
     static DoctorFinding checkOpenFiles(String limits) {
         Matcher found = NOFILE.matcher(limits);
         if (!found.find()) {
@@ -93,7 +94,7 @@ final class MachineChecks {
         try {
             return Files.isReadable(file) ? Files.readString(file) : "";
         } catch (IOException unreadable) {
-            // A system without limits to read is judged as unknown.
+            // Unreadable limits count as unknown.
             return "";
         }
     }

@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// The node of this process, until a signal ends it in order. It starts anew in the same process when it asks for that.
+/// Runs the node of this process until a signal shuts it down. Restarts the node in the same
+/// process when the node requests it.
 final class NodeRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeRunner.class);
@@ -26,7 +27,7 @@ final class NodeRunner {
     private final SystemdNotifier systemd = SystemdNotifier.ofThisProcess();
     private @Nullable Path readyFile;
 
-    /// Empty while it starts anew: whoever takes the node out closes it.
+    /// Empty during a restart. The thread that takes the node from this reference must close it.
     private final AtomicReference<@Nullable StartedNode> node = new AtomicReference<>();
 
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -36,11 +37,11 @@ final class NodeRunner {
         this.config = config;
     }
 
-    /// Returns when clients are served.
+    /// Starts the node and returns when it serves clients.
     ///
-    /// @param file gets the addresses then; null: nobody wants them
-    /// @return URL of every head that listens, by its name
-    /// @throws IOException with a sentence for people
+    /// @param file the ready file that receives the addresses; null for none
+    /// @return the URL of every listener, by name
+    /// @throws IOException with a user-facing message
     Map<String, String> start(@Nullable Path file) throws IOException {
         readyFile = file;
         StartedNode started = starter.start(config);
@@ -58,7 +59,8 @@ final class NodeRunner {
         systemd.notifyReady();
     }
 
-    /// A signal came. A node that is about to start anew has nothing open that a kill would harm.
+    /// Handles a shutdown signal. A node that is about to restart has nothing open that a kill
+    /// would harm.
     private void stop() {
         try {
             systemd.notifyStopping();
@@ -71,10 +73,10 @@ final class NodeRunner {
         }
     }
 
-    /// Returns when the process was told to end.
+    /// Returns after a shutdown signal.
     ///
-    /// @throws CliException if the node can serve nobody any more
-    /// @throws IOException if it could not start anew
+    /// @throws CliException if the node can no longer serve clients
+    /// @throws IOException if a restart failed
     void awaitShutdown() throws IOException, InterruptedException {
         StartedNode current = node.get();
         while (current != null) {

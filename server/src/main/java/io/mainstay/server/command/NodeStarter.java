@@ -4,10 +4,11 @@ import io.mainstay.server.config.NodeConfig;
 
 import java.io.IOException;
 
-/// Makes a node; returns when all its heads listen.
+/// Starts a node and returns when all its heads are listening.
 @FunctionalInterface
 public interface NodeStarter {
 
-    /// @throws IOException with a sentence for a person: a port is taken, the directory belongs to another node, the journal is damaged
+    /// @throws IOException with a user-facing message, for example if a port is in use, another
+    ///     node owns the directory, or the journal is corrupt
     StartedNode start(NodeConfig config) throws IOException;
 }

@@ -22,7 +22,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What `mainstay start` would refuse although every value is allowed: files, addresses, ports and the data directory are looked at, and none is changed.
+/// Finds the problems that would make `mainstay start` fail although every value is valid. Checks
+/// files, addresses, ports and the data directory without changing them.
 final class PreflightChecks {
 
     private final NodeConfig config;
@@ -32,7 +33,8 @@ final class PreflightChecks {
         this.config = config;
     }
 
-    /// @param running whether a node runs on the data directory; its ports and its journal are not looked at then
+    /// @param running whether a node is running on the data directory; if so, its ports and journal
+    ///     are not checked
     record Result(List<String> problems, boolean running) {}
 
     static Result run(NodeConfig config) {
@@ -84,7 +86,7 @@ final class PreflightChecks {
     }
 
     private void checkPort(String key, int port) {
-        // Bound and never listening: nobody can connect meanwhile.
+        // Bind without listening, so that no client can connect meanwhile.
         try (Socket socket = new Socket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getByName(config.bind()), port));

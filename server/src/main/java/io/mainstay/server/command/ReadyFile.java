@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Map;
 
-/// Tells scripts that a node is ready and where it listens: one JSON object, head to URL. Appears whole or not at all.
+/// Writes the file from which scripts learn that a node is ready and where it listens: one JSON
+/// object that maps each listener to its URL. The file appears atomically.
 final class ReadyFile {
 
     private ReadyFile() {}

@@ -22,7 +22,8 @@ import java.io.PrintWriter;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/// `mainstay cluster recover`: on the data directory, not on a running node.
+/// `mainstay cluster recover`: turns the data directory of a stopped node into a new single-node
+/// cluster.
 @Command(
         name = "recover",
         description = {
@@ -57,7 +58,7 @@ public final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         NodeConfig config = options.load();
-        // What goes wrong is told in a sentence.
+        // Failures are reported in the command's error message, not in the log.
         LoggingSetup.configure(false, "error");
         try {
             ClusterRecovery.Survivor survivor = ClusterRecovery.inspect(config);

@@ -71,7 +71,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        // What goes wrong is told in a sentence.
+        // Failures are reported in the command's error message, not in the log.
         LoggingSetup.configure(false, "error");
         String name = file.toString();
         try (InputStream backup =

@@ -25,7 +25,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/// `mainstay start`: a node in the foreground until SIGTERM or Ctrl-C.
+/// `mainstay start`: runs a node in the foreground until SIGTERM or Ctrl-C.
 @Command(
         name = "start",
         description = "Runs a node in the foreground; SIGTERM or Ctrl-C shuts it down gracefully.",

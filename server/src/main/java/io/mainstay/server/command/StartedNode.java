@@ -3,23 +3,25 @@ package io.mainstay.server.command;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// A node that listens.
+/// A node that has started and is listening.
 public interface StartedNode extends AutoCloseable {
 
-    /// URL of every head that listens, by the head's name (`http`, `eureka`), in the order in which they are shown.
+    /// Returns the URL of every listener by name (`http`, `eureka`), in display order.
     Map<String, String> addresses();
 
-    /// Completes with a sentence for people when the node can serve nobody any more: it is to be closed then.
+    /// Completes with a user-facing reason when the node can no longer serve clients. The caller
+    /// must then close it.
     default CompletableFuture<String> shutdownRequested() {
         return new CompletableFuture<>();
     }
 
-    /// Completes with a sentence for people when the node is to be closed and started again on the same settings.
+    /// Completes with a user-facing reason when the node must be closed and restarted with the same
+    /// settings.
     default CompletableFuture<String> restartRequested() {
         return new CompletableFuture<>();
     }
 
-    /// Ends everything in order; returns when the journal is closed.
+    /// Shuts the node down gracefully and returns when the journal is closed.
     @Override
     void close();
 }

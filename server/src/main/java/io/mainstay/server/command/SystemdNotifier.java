@@ -16,10 +16,11 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 
-/// Tells systemd how far the node is, for units with `Type=notify`: a datagram to the socket that `NOTIFY_SOCKET` names.
+/// Reports the node's state to systemd, for units with `Type=notify`, by sending a datagram to the
+/// socket in `NOTIFY_SOCKET`.
 ///
-/// The JDK has no datagrams on Unix sockets, so libc is called. Without the variable nothing is done, and a manager that does not
-/// listen is nothing to fail for.
+/// The JDK has no Unix datagram sockets, so this class calls libc. It does nothing if the variable
+/// is not set, and ignores a service manager that is not listening.
 ///
 /// Source: the manual of sd_notify(3), "Notes".
 final class SystemdNotifier {
@@ -27,7 +28,7 @@ final class SystemdNotifier {
     private static final int AF_UNIX = 1;
     private static final int SOCK_DGRAM = 2;
 
-    /// Bytes of `sun_path`.
+    /// The size of `sun_path`.
     private static final int MAX_PATH_BYTES = 108;
 
     private final @Nullable String socket;
@@ -56,7 +57,7 @@ final class SystemdNotifier {
         if (path.length >= MAX_PATH_BYTES) {
             return;
         }
-        // A name that begins with @ is an abstract one, whose first byte is 0.
+        // A leading @ denotes an abstract socket name, whose first byte is 0.
         if (path[0] == '@') {
             path[0] = 0;
         }

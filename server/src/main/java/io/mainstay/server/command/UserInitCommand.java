@@ -25,7 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/// `mainstay user init`: on the data directory, not on a running node.
+/// `mainstay user init`: creates the first admin directly in the data directory of a stopped node.
 @Command(
         name = "init",
         description =

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Touches the classes of the usual commands and of a node while the cache of loaded classes is recorded.
+/// Loads the classes of the common commands and of a node while the JVM records its AOT cache.
 final class WarmUpRun {
 
     private WarmUpRun() {}
@@ -53,7 +53,7 @@ final class WarmUpRun {
         line.setOut(out).setErr(err);
     }
 
-    /// A node that is in nobody's way.
+    /// Configures a node that conflicts with no other: a temporary directory and free ports.
     private static NodeConfig temporaryConfig(Path directory) {
         Map<String, String> flags = new HashMap<>();
         flags.put("data.dir", directory.toString());

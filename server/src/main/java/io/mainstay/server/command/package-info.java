@@ -1,5 +1,5 @@
-/// The commands that run here and not on a node: start, config, doctor, version, completion. Start with
-/// [io.mainstay.server.command.StartCommand].
+/// The commands that run in the local process instead of calling a node: start, config, doctor,
+/// version, completion. Start with [io.mainstay.server.command.StartCommand].
 @NullMarked
 package io.mainstay.server.command;
 

@@ -3,7 +3,7 @@ package io.mainstay.server.config;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// The configuration is refused; the message lists all problems, one a line.
+/// Thrown if the configuration is invalid. The message lists all problems, one per line.
 public final class ConfigException extends Exception {
     private static final long serialVersionUID = 1L;
 

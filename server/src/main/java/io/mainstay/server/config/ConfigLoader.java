@@ -22,10 +22,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Lays default, file, environment and flags over each other; the later one wins. All problems are reported together.
+/// Merges defaults, file, environment and flags; later layers override earlier ones. Reports all
+/// problems together.
 public final class ConfigLoader {
 
-    /// Variables of the scripts, the tests and the CLI that are no settings.
+    /// Environment variables of the scripts, the tests and the CLI that are not settings.
     private static final Set<String> NON_SETTING_VARIABLES =
             Set.of(
                     "MAINSTAY_CI",
@@ -51,16 +52,17 @@ public final class ConfigLoader {
         this.settings = settings;
     }
 
-    /// @param file YAML, or null for none
-    /// @param flags of `-X key=value`
-    /// @param environment all variables of the process; those that start with `MAINSTAY_` are looked at
+    /// @param file the YAML file, or null for none
+    /// @param flags the `-X key=value` options
+    /// @param environment all variables of the process; only those that start with `MAINSTAY_` are
+    ///     read
     public static NodeConfig load(
             @Nullable Path file, Map<String, String> flags, Map<String, String> environment)
             throws ConfigException {
         return load(SettingsCatalog.mainstay(), file, flags, environment);
     }
 
-    /// The same for another house.
+    /// Loads the configuration of a different set of modules.
     public static NodeConfig load(
             SettingsCatalog settings,
             @Nullable Path file,
@@ -70,7 +72,7 @@ public final class ConfigLoader {
         return NodeConfig.of(resolve(settings, file, flags, environment));
     }
 
-    /// As [#load], before it is typed: for `config show`.
+    /// Like [#load], but returns the untyped values, for `config show`.
     public static ResolvedConfig resolve(
             @Nullable Path file, Map<String, String> flags, Map<String, String> environment)
             throws ConfigException {
@@ -123,7 +125,8 @@ public final class ConfigLoader {
                         });
     }
 
-    /// A Kubernetes service named `mainstay` puts its own variables into each container; they are not meant for us.
+    /// Also ignores the variables that Kubernetes injects into every container for a service named
+    /// `mainstay`.
     private static boolean isSettingVariable(String name) {
         return name.startsWith("MAINSTAY_")
                 && !NON_SETTING_VARIABLES.contains(name)

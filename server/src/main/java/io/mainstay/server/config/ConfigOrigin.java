@@ -1,12 +1,12 @@
 package io.mainstay.server.config;
 
-/// Where a value came from.
+/// The source of a configuration value.
 ///
 /// @param layer see [Layer]
-/// @param location for people: a flag, the name of a variable, `file:line`
+/// @param location for display: a flag, the name of a variable, or `file:line`
 public record ConfigOrigin(Layer layer, String location) {
 
-    /// Later ones go before earlier ones.
+    /// Later layers override earlier ones.
     public enum Layer {
         DEFAULT,
         FILE,

@@ -1,6 +1,7 @@
 package io.mainstay.server.config;
 
-/// One thing that is wrong with the configuration, as a sentence that names the key, the value, the origin and what is allowed.
+/// One configuration error: its origin, and a message that names the key, the value and what is
+/// allowed.
 ///
-/// @param key as it was written
+/// @param key the key as the user wrote it
 public record ConfigProblem(String key, ConfigOrigin origin, String message) {}

@@ -2,7 +2,7 @@ package io.mainstay.server.config;
 
 import io.mainstay.common.setting.Setting;
 
-/// The reference page of all keys, as Markdown.
+/// Generates the Markdown reference page of all configuration keys.
 public final class ConfigReferencePage {
 
     private ConfigReferencePage() {}

@@ -4,18 +4,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Whether a node can keep its data where the configuration says.
+/// Checks whether a node can store its data in the configured directory.
 public final class DataDirectoryValidator {
 
-    /// A file that is there from the beginning of a restore to its end.
+    /// The marker file that exists while a restore is unfinished.
     public static final String RESTORE_UNFINISHED = "restore-unfinished";
 
-    /// Folders of that name and a time have what was put aside; nothing reads them.
+    /// The prefix of the timestamped directories that hold discarded data. Nothing reads them.
     public static final String DISCARDED_PREFIX = "discarded-";
 
     private DataDirectoryValidator() {}
 
-    /// A sentence that names the key, the path and what is in the way, or nothing if all is well. Nothing is made.
+    /// Returns an error message that names the key, the path and the problem; empty if the
+    /// directory is usable. Creates nothing.
     public static Optional<String> findProblem(Path directory) {
         Path target = directory.toAbsolutePath().normalize();
         Path existing = target;

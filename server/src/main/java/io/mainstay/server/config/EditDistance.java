@@ -1,7 +1,7 @@
 package io.mainstay.server.config;
 
-/// Number of insertions, deletions, replacements and swaps of neighbours between two words (optimal string alignment), for
-/// "did you mean".
+/// Counts the insertions, deletions, substitutions and adjacent transpositions between two words
+/// (optimal string alignment distance), for "did you mean" hints.
 final class EditDistance {
 
     private EditDistance() {}

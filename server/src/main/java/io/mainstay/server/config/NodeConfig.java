@@ -9,16 +9,16 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 
-/// Everything that a node is made from, checked. See [SettingsCatalog] for units and ranges; what
-/// belongs to one domain or head is in `values` only.
+/// The validated configuration of a node. See [SettingsCatalog] for units and ranges. The settings
+/// of a single domain or head are only in `values`.
 ///
-/// @param values of all keys
-/// @param dataDir of this node alone
-/// @param bind address that all heads listen on
-/// @param tls null: plain HTTP
-/// @param dataGroups number of data groups beside `meta`
-/// @param memoryWatermarkPercent above it publishers are blocked
-/// @param traces null: the node makes none
+/// @param values the values of all keys
+/// @param dataDir the data directory, exclusive to this node
+/// @param bind the address that all heads listen on
+/// @param tls null for plain HTTP
+/// @param dataGroups the number of data groups, not counting `meta`
+/// @param memoryWatermarkPercent the memory use above which publishers are blocked
+/// @param traces null if tracing is off
 public record NodeConfig(
         ResolvedConfig values,
         Path dataDir,
@@ -33,13 +33,13 @@ public record NodeConfig(
 
     public record Journal(int segmentBytes, long watermarkBytes) {}
 
-    /// @param endpoint URL of the collector
-    /// @param ratio share of what has no `traceparent` that is traced, 0 to 1
-    /// @param maxSpans that are open or wait for the collector
+    /// @param endpoint the URL of the collector
+    /// @param ratio the sampling ratio for messages and requests without a `traceparent`, 0 to 1
+    /// @param maxSpans the limit of spans that are open or waiting for export
     public record Traces(String endpoint, double ratio, int maxSpans) {}
 
     /// @param format `auto`, `text` or `json`
-    /// @param level a level of SLF4J in lower case
+    /// @param level an SLF4J level in lower case
     public record Log(String format, String level) {
 
         /// @param terminal whether the log goes to a terminal
@@ -48,17 +48,17 @@ public record NodeConfig(
         }
     }
 
-    /// What the node is made of.
+    /// Returns the domains and heads that make up the node.
     public ServerModules modules() {
         return values.settings().modules();
     }
 
-    /// Whether other machines can reach the heads.
+    /// Whether the bind address is reachable from other machines, that is, not loopback.
     public boolean isExposed() {
         try {
             return !InetAddress.getByName(bind).isLoopbackAddress();
         } catch (UnknownHostException unknown) {
-            // Binding will fail with its own sentence; until then the safe answer.
+            // Binding will fail with its own error. Until then, assume the node is exposed.
             return true;
         }
     }

@@ -7,7 +7,7 @@ import io.mainstay.common.setting.SettingValues;
 import java.util.List;
 import java.util.Map;
 
-/// The checked value of every key with its origin.
+/// The validated value and the origin of every key.
 public final class ResolvedConfig implements SettingValues {
 
     private final SettingsCatalog settings;
@@ -18,14 +18,14 @@ public final class ResolvedConfig implements SettingValues {
         this.values = values;
     }
 
-    /// @param text as written, already checked against `setting`
+    /// @param text the value as written, already validated against `setting`
     public record Value(Setting setting, String text, ConfigOrigin origin) {}
 
     public SettingsCatalog settings() {
         return settings;
     }
 
-    /// In the order of [SettingsCatalog#all()].
+    /// Returns the values in the order of [SettingsCatalog#all()].
     public List<Value> all() {
         return settings.all().stream().map(setting -> value(setting.key())).toList();
     }

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The table of every key of a house: the node's own, and what its parts declare. The reference page is made from it.
+/// The table of all configuration keys: the node's own and those that its modules declare. The
+/// reference page is generated from it.
 public final class SettingsCatalog {
 
     private static final long GIB = 1L << 30;
@@ -35,12 +36,12 @@ public final class SettingsCatalog {
         this.byKey = byKey;
     }
 
-    /// Those of the program.
+    /// Returns the catalog of the standard modules.
     public static SettingsCatalog mainstay() {
         return MAINSTAY;
     }
 
-    /// Every key has one owner.
+    /// Builds the catalog of `modules`. Only one module may declare each key.
     public static SettingsCatalog of(ServerModules modules) {
         List<Setting> settings = new ArrayList<>();
         addNodeSettings(settings);
@@ -63,12 +64,12 @@ public final class SettingsCatalog {
         return modules;
     }
 
-    /// In the order of the reference page.
+    /// Returns the settings in the order of the reference page.
     public List<Setting> all() {
         return List.copyOf(byKey.values());
     }
 
-    /// Every port that something can listen on.
+    /// Returns every port that a head can listen on.
     List<HeadPort> ports() {
         return modules.heads().stream().flatMap(head -> head.ports().stream()).toList();
     }
@@ -77,7 +78,7 @@ public final class SettingsCatalog {
         return byKey.get(key);
     }
 
-    /// The known key that is nearest to `misspelled`, if one is near enough to be meant.
+    /// Returns the known key that is closest to `misspelled`, if it is close enough to suggest.
     public Optional<String> nearest(String misspelled) {
         return nearest(misspelled, List.copyOf(byKey.keySet()));
     }

@@ -9,14 +9,16 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Whether the files of TLS can be used, and belong together. Otherwise a client would be the first to notice.
+/// Checks that the TLS files are usable and match each other. Otherwise a client would be the first
+/// to notice.
 public final class TlsFileValidator {
 
     private static final String CERTIFICATE_KEY = "tls.certificate";
 
     private TlsFileValidator() {}
 
-    /// A sentence that names the key of the configuration and the file, or nothing if all is well.
+    /// Returns an error message that names the configuration key and the file; empty if the files
+    /// are usable.
     public static Optional<String> findProblem(TlsKeyFiles tls) {
         try {
             TlsKeyMaterial.read(CERTIFICATE_KEY, "tls.key", tls);
@@ -26,7 +28,7 @@ public final class TlsFileValidator {
         }
     }
 
-    /// Whether every file can be used that a node of this configuration speaks TLS with, those of single heads among them.
+    /// Checks every TLS file of this configuration, including those of individual heads.
     public static Optional<String> findProblem(NodeConfig config) {
         TlsKeyFiles tls = config.tls();
         if (tls == null) {
@@ -52,8 +54,8 @@ public final class TlsFileValidator {
         }
     }
 
-    /// When the node's own certificate ends, or nothing if that cannot be read: [#findProblem] says
-    /// why.
+    /// Returns when the node's certificate expires; empty if it cannot be read ([#findProblem]
+    /// gives the reason).
     public static Optional<Instant> certificateExpiry(TlsKeyFiles tls) {
         try {
             return Optional.of(

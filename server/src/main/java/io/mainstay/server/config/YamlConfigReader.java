@@ -30,7 +30,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// One YAML file, nested or with dotted keys, as flat keys with `file:line`. Only the tree is composed: no tag makes an object.
+/// Reads a YAML file with nested or dotted keys as flat keys, each with its `file:line`. Only
+/// composes the node tree, so no YAML tag can instantiate an object.
 final class YamlConfigReader {
 
     private static final int MAX_BYTES = 1 << 20;
@@ -94,7 +95,8 @@ final class YamlConfigReader {
         return true;
     }
 
-    /// The file without the mark that Windows puts in front; null if it is in another encoding than UTF-8, which is told.
+    /// Returns the content without a byte order mark. Reports a problem and returns null if the
+    /// file is not UTF-8.
     private @Nullable String readText() throws IOException {
         if (Files.isDirectory(file)) {
             throw new IOException("it is a directory");
@@ -107,7 +109,7 @@ final class YamlConfigReader {
         CharBuffer text = CharBuffer.allocate(bytes.length + 1);
         boolean utf8 = !StandardCharsets.UTF_8.newDecoder().decode(remaining, text, true).isError();
         text.flip();
-        // Text in UTF-16 is full of zeros, and may be proper UTF-8 all the same.
+        // UTF-16 text is full of zero bytes, yet may be valid UTF-8.
         if (!utf8 || text.toString().indexOf('\0') >= 0) {
             int line = 1 + (int) text.chars().filter(character -> character == '\n').count();
             report(
@@ -158,7 +160,7 @@ final class YamlConfigReader {
         }
     }
 
-    /// Nested and dotted keys meet here.
+    /// Nested and dotted keys both end up here, so duplicates across the two styles are detected.
     private void emit(String key, String text, Node node) {
         Integer first = lines.putIfAbsent(key, line(node));
         if (first == null) {

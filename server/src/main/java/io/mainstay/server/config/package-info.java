@@ -1,8 +1,8 @@
-/// What can be set, where each value came from, and the typed result.
+/// The configuration: the known keys, the origin of each value, and the typed result.
 ///
-/// One table ([SettingsCatalog]) knows every key. [ConfigLoader] lays four layers over each other
-/// (flag, environment, file, default), refuses what is unknown or impossible with its origin, all
-/// errors at once, and makes a [NodeConfig]. Start with [SettingsCatalog].
+/// [SettingsCatalog] lists every key. [ConfigLoader] merges four layers (flag, environment, file,
+/// default) into a [NodeConfig]. It rejects unknown keys and invalid values, and reports all errors
+/// at once with their origins. Start with [SettingsCatalog].
 @NullMarked
 package io.mainstay.server.config;
 

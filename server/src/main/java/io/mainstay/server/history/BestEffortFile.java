@@ -6,7 +6,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/// A file that may break: who uses it goes on in memory, and one hears why, once. Not thread-safe.
+/// Wraps a file whose failure is tolerated. The first I/O error closes the file and is reported
+/// once. Later operations do nothing, so the owner continues in memory. Not thread-safe.
 final class BestEffortFile<T extends Closeable> implements Closeable {
 
     interface Opener<T> {

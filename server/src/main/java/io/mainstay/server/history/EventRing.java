@@ -15,14 +15,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// The latest events, in memory and in a file. Not thread-safe.
+/// A ring buffer of the latest events, in memory and in a file. Not thread-safe.
 ///
-/// A slot of the file has the event's number u8, its time u8, and in UTF-8 its kind, a line feed and its text.
+/// A slot of the file holds the event's number (8 bytes) and time (8 bytes), then in UTF-8 its
+/// kind, a line feed and its text.
 final class EventRing implements Closeable {
 
     private static final int SLOT_BYTES = 384;
 
-    /// What a text may have beside the rest of a slot.
+    /// The space that a slot leaves for the text.
     static final int MAX_TEXT_BYTES = 340;
 
     private final int slots;
@@ -30,7 +31,7 @@ final class EventRing implements Closeable {
     private final BestEffortFile<SlotFile> file;
     private long nextNumber;
 
-    /// @param slots how many are kept
+    /// @param slots the number of events to retain
     EventRing(Disk disk, String name, int slots, Consumer<IOException> onFailure) {
         this.slots = slots;
         TreeMap<Long, HistoryEvent> found = new TreeMap<>();
@@ -75,7 +76,8 @@ final class EventRing implements Closeable {
         events.addLast(event);
     }
 
-    /// Keeps an event in the place of the oldest one; a text that is too long is cut.
+    /// Adds an event, replacing the oldest one if the ring is full. Truncates a text that is too
+    /// long.
     void add(HistoryEvent event) {
         HistoryEvent truncated = new HistoryEvent(event.atMs(), event.kind(), truncate(event.text()));
         remember(truncated);
@@ -102,7 +104,7 @@ final class EventRing implements Closeable {
         return truncated;
     }
 
-    /// The latest one of its kind, `null` if there is none.
+    /// Returns the latest event of a kind, or `null` if there is none.
     @Nullable HistoryEvent latest(HistoryEvent.Kind kind) {
         return events.reversed().stream()
                 .filter(event -> event.kind() == kind)
@@ -110,12 +112,12 @@ final class EventRing implements Closeable {
                 .orElse(null);
     }
 
-    /// When the latest one happened; 0 if there is none.
+    /// Returns the time of the latest event, or 0 if there is none.
     long latestMs() {
         return events.isEmpty() ? 0 : events.getLast().atMs();
     }
 
-    /// Those after `fromMs`, in the order in which they came.
+    /// Returns the events after `fromMs`, in the order in which they were added.
     List<HistoryEvent> since(long fromMs) {
         return events.stream().filter(event -> event.atMs() > fromMs).toList();
     }

@@ -1,22 +1,22 @@
 package io.mainstay.server.history;
 
-/// Something that happened on the node.
+/// An event in the node's history.
 ///
 /// @param atMs Unix time
-/// @param text a sentence for people
+/// @param text a user-facing message
 public record HistoryEvent(long atMs, Kind kind, String text) {
 
-    /// What it is about. Names stand in files: they stay.
+    /// The subject of an event. The names are stored in files and must not change.
     public enum Kind {
-        /// The process began or ended.
+        /// The process started or stopped.
         NODE,
-        /// Publishers were held back, or go on.
+        /// Publishers were blocked or unblocked.
         ALARM,
-        /// A raft group went out of service or came back.
+        /// A raft group went out of service or recovered.
         RAFT_GROUP,
-        /// Instances came or went.
+        /// Instances were registered or removed.
         REGISTRY,
-        /// Evictions are held, or are not any more.
+        /// Evictions were suspended or resumed.
         PROTECTION
     }
 }

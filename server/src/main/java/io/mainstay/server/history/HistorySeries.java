@@ -3,9 +3,10 @@ package io.mainstay.server.history;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/// One figure over time. Names are those of the admin API, and stand in the files: a name keeps its meaning for ever, new ones may come anywhere.
+/// A metric in the node's history. The names appear in the admin API and in the files, so a name
+/// must never change its meaning. New series may be inserted at any position.
 public enum HistorySeries {
-    /// Messages that clients sent, those that no queue took included.
+    /// Messages published by clients, including unroutable ones.
     PUBLISHED("publishedPerSecond", Aggregation.MEAN),
     DELIVERED("deliveredPerSecond", Aggregation.MEAN),
     ACKED("ackedPerSecond", Aggregation.MEAN),
@@ -20,12 +21,12 @@ public enum HistorySeries {
     INSTANCES_UP("instancesUp", Aggregation.MIN),
     REGISTRY_CHANGES("registryChangesPerSecond", Aggregation.MEAN),
     HEARTBEATS("beatsPerSecond", Aggregation.MEAN),
-    /// Services, and the registry as a whole, whose evictions are held.
+    /// Scopes whose evictions are suspended: services, and the registry as a whole.
     PROTECTED("protectedScopes", Aggregation.MAX),
-    /// What is needed of heap and buffers, garbage not among it.
+    /// Live heap and direct buffers, excluding garbage.
     MEMORY_USED("memoryUsedBytes", Aggregation.MAX),
     MEMORY_LIMIT("memoryLimitBytes", Aggregation.MIN),
-    /// Processors that the process kept busy.
+    /// CPU cores used by the process.
     CPU("cpuCores", Aggregation.MEAN),
     DISK_FREE("diskFreeBytes", Aggregation.MIN),
     JOURNAL("journalBytesPerSecond", Aggregation.MEAN),
@@ -33,10 +34,11 @@ public enum HistorySeries {
     SYNC("syncMs", Aggregation.MAX),
     MEMORY_ALARM("memoryAlarm", Aggregation.MAX),
     DISK_ALARM("diskAlarm", Aggregation.MAX),
-    /// Raft groups that this node does not lead.
+    /// Hosted raft groups that are out of service.
     GROUPS_DOWN("groupsDown", Aggregation.MAX);
 
-    /// What stands for several moments: of a rate their mean, of a level the worst one.
+    /// The function that combines several samples: the mean for a rate, the worst value for a
+    /// gauge.
     enum Aggregation {
         MEAN,
         MAX,
@@ -51,7 +53,7 @@ public enum HistorySeries {
         this.aggregation = aggregation;
     }
 
-    /// Its name in answers and files.
+    /// Returns the name used in API responses and files.
     public String externalName() {
         return externalName;
     }
@@ -60,7 +62,7 @@ public enum HistorySeries {
         return aggregation;
     }
 
-    /// All names, with commas between them.
+    /// Returns all names, comma-separated.
     static String externalNames() {
         return Arrays.stream(values()).map(HistorySeries::externalName).collect(Collectors.joining(","));
     }

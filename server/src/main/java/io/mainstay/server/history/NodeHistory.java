@@ -14,19 +14,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The node's last day: each [HistorySeries] every five seconds of the last hour and every minute
-/// of the last day, and events. Some 2 MB in memory and as much on disk, whatever the node has.
-/// What is told to it is in its files on return, so a process that is killed loses nothing but the
-/// step that it was in. Thread-safe.
+/// Stores the node's last day: each [HistorySeries] every five seconds for the last hour and every
+/// minute for the last day, plus events. Uses about 2 MB of memory and as much disk, regardless of
+/// the node's data. Every update is in the files on return, so a killed process loses only the
+/// current step. Thread-safe.
 ///
-/// Of a minute the mean is kept of what is a rate, and of a level the worst moment.
+/// A minute's sample holds the mean of a rate and the worst value of a gauge.
 public final class NodeHistory implements AutoCloseable {
 
     public static final long STEP_MS = 5_000;
     public static final long LONG_STEP_MS = 60_000;
     static final long HOUR_MS = 3_600_000;
 
-    /// How far back it goes.
+    /// The retention time.
     public static final long DAY_MS = 24 * HOUR_MS;
 
     private static final String CLEAN_SHUTDOWN_TEXT = "The node ended in order";
@@ -39,7 +39,7 @@ public final class NodeHistory implements AutoCloseable {
     private final SampleRing day;
     private final EventRing events;
 
-    /// The minute that is not over.
+    /// The running aggregates of the current minute.
     private final double[] sums = new double[ALL.length];
 
     private final int[] counts = new int[ALL.length];
@@ -60,7 +60,8 @@ public final class NodeHistory implements AutoCloseable {
         this.events = new EventRing(disk, "history/events", MAX_EVENTS, NodeHistory::onFileFailure);
     }
 
-    /// Opens what there is. A disk that fails costs the history's past or future, never the node: it goes on in memory.
+    /// Opens the stored history. A disk failure loses stored history but never fails the node:
+    /// recording continues in memory.
     public static NodeHistory open(Disk disk, Clock clock) {
         return new NodeHistory(disk, clock);
     }
@@ -69,9 +70,9 @@ public final class NodeHistory implements AutoCloseable {
         LOG.warn("The history file failed; the node's history is now kept in memory only", reason);
     }
 
-    /// Keeps the figures of the step that ended a moment ago.
+    /// Records the metrics of the step that has just ended.
     ///
-    /// @param sample in the order of [HistorySeries]; NaN: not known
+    /// @param sample the values in the order of [HistorySeries]; NaN if unknown
     public synchronized void add(double[] sample) {
         long stepStartMs = clock.wallMs() - STEP_MS;
         hour.put(stepStartMs, sample);
@@ -104,7 +105,8 @@ public final class NodeHistory implements AutoCloseable {
         return series.aggregation() == HistorySeries.Aggregation.MEAN ? sums[index] / counts[index] : sums[index];
     }
 
-    /// The process serves. If the one before it did not end in order, the event says when it was seen last.
+    /// Records that the process has started. If the previous process did not shut down cleanly, the
+    /// event says when it was last seen.
     public synchronized void recordStart(String version) {
         HistoryEvent previous = events.latest(HistoryEvent.Kind.NODE);
         long lastSeenMs = Math.max(hour.latestMs(), events.latestMs());
@@ -118,7 +120,7 @@ public final class NodeHistory implements AutoCloseable {
                                         + Instant.ofEpochMilli(lastSeenMs)));
     }
 
-    /// The process ends in order.
+    /// Records a clean shutdown.
     public synchronized void recordStop() {
         recordEvent(HistoryEvent.Kind.NODE, CLEAN_SHUTDOWN_TEXT);
     }
@@ -127,10 +129,10 @@ public final class NodeHistory implements AutoCloseable {
         events.add(new HistoryEvent(clock.wallMs(), kind, text));
     }
 
-    /// What was, as the admin API tells it.
+    /// Returns the recent history in the format of the admin API.
     ///
-    /// @param lastMs how far back, up to [#DAY_MS]
-    /// @param stepMs [#STEP_MS], of which there is an hour, or [#LONG_STEP_MS]
+    /// @param lastMs the length of the time range, up to [#DAY_MS]
+    /// @param stepMs [#STEP_MS], which is retained for an hour, or [#LONG_STEP_MS]
     public synchronized Map<String, Object> query(long lastMs, long stepMs) {
         long now = clock.wallMs();
         SampleRing ring = stepMs == STEP_MS ? hour : day;
@@ -152,7 +154,7 @@ public final class NodeHistory implements AutoCloseable {
         return fields;
     }
 
-    /// Whole numbers as such, others in thousandths; `null` if not known.
+    /// Returns whole numbers as integers and rounds others to three decimals; `null` if unknown.
     @SuppressWarnings("NullAway") // a list in JSON may hold null
     private static Object toJsonNumber(double value) {
         if (!Double.isFinite(value)) {

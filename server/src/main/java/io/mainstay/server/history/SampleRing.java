@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Samples at equal steps, in memory and in a file; the latest so many. A sample's place follows from its time, so nothing says where the ring begins. Not thread-safe.
+/// A ring buffer of the latest samples at a fixed interval, in memory and in a file. A sample's
+/// slot is derived from its time, so no start pointer is stored. Not thread-safe.
 final class SampleRing implements Closeable {
 
-    /// @param atMs Unix time at which its step began
-    /// @param values in the order of [HistorySeries]; NaN: not known
+    /// @param atMs the Unix time at which the sample's step began
+    /// @param values the values in the order of [HistorySeries]; NaN if unknown
     record Sample(long atMs, double[] values) {}
 
     private static final HistorySeries[] ALL = HistorySeries.values();
@@ -26,7 +27,7 @@ final class SampleRing implements Closeable {
     private final double[] values;
     private final BestEffortFile<SlotFile> file;
 
-    /// @param steps how many are kept
+    /// @param steps the number of samples to retain
     SampleRing(Disk disk, String name, long stepMs, int steps, Consumer<IOException> onFailure) {
         this.stepMs = stepMs;
         this.atMs = new long[steps];
@@ -57,7 +58,7 @@ final class SampleRing implements Closeable {
                 });
     }
 
-    /// Where the series of a file stand today; -1: there is none of that name any more.
+    /// Maps the series of a file to their current indexes; -1 for a series that no longer exists.
     private static int[] seriesIndexes(String names) {
         return Arrays.stream(names.split(",")).mapToInt(SampleRing::seriesIndex).toArray();
     }
@@ -94,9 +95,9 @@ final class SampleRing implements Closeable {
         return slot;
     }
 
-    /// Keeps a sample in the place of an older one, or of the one that its step has already.
+    /// Stores a sample, replacing an older one or the existing sample of the same step.
     ///
-    /// @param wallMs any time within its step
+    /// @param wallMs any time within the sample's step
     void put(long wallMs, double[] sample) {
         long at = stepStart(wallMs);
         int slot = set(at, sample);
@@ -112,18 +113,19 @@ final class SampleRing implements Closeable {
         return bytes.flip();
     }
 
-    /// When the step began in which `wallMs` lies.
+    /// Returns the start of the step that contains `wallMs`.
     long stepStart(long wallMs) {
         return Math.floorDiv(wallMs, stepMs) * stepMs;
     }
 
-    /// When the latest step ended of which there is a sample; 0 if there is none.
+    /// Returns the end of the latest step that has a sample, or 0 if there is none.
     long latestMs() {
         long latest = Arrays.stream(atMs).max().orElse(0);
         return latest == 0 ? 0 : latest + stepMs;
     }
 
-    /// Samples from the step of `fromMs` to that of `toMs`, oldest first. Steps without one are left out.
+    /// Returns the samples from the step of `fromMs` to the step of `toMs`, oldest first. Skips
+    /// steps without a sample.
     List<Sample> between(long fromMs, long toMs) {
         List<Sample> found = new ArrayList<>();
         long last = stepStart(toMs);

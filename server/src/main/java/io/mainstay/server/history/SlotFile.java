@@ -11,7 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.BiConsumer;
 import java.util.zip.CRC32;
 
-/// A file of slots of one size that are written over and over. It has its full size from the beginning, so a disk that is full later does not end it.
+/// A file of fixed-size slots that are overwritten in place. It is preallocated, so writes still
+/// succeed if the disk fills up later.
 ///
 /// ```
 ///  0        8          12      16          20             4096
@@ -20,8 +21,10 @@ import java.util.zip.CRC32;
 ///  +--------+----------+-------+-----------+--------+-----+--------+--------+----...
 ///  slot: | CRC-32 of the bytes u4 | length u4 | that many bytes |
 /// ```
-/// Big-endian. `names` say what the bytes of a slot are; who opens a file with other names gets what is in it and writes it anew. A slot that was not written
-/// whole is left out. Nothing is synced: what a process wrote survives its end, and a power cut costs what the operating system still had in hand.
+/// Big-endian. `names` describes the content of a slot. A caller that opens the file with different
+/// names receives the old slots and must write them to the recreated file. Torn slots are skipped.
+/// Nothing is synced: writes survive a process crash, but a power failure loses what was still in
+/// the page cache.
 final class SlotFile implements Closeable {
 
     private static final long MAGIC = 0x4d53_4849_5354_3031L;
@@ -29,7 +32,7 @@ final class SlotFile implements Closeable {
     private static final int FIXED_HEADER_BYTES = 20;
     private static final int SLOT_HEADER_BYTES = 8;
 
-    /// Of files of other versions, too.
+    /// Also applies to files written by other versions.
     private static final int MAX_SLOT_BYTES = 1 << 16;
 
     private static final int MAX_SLOTS = 1 << 16;
@@ -45,10 +48,10 @@ final class SlotFile implements Closeable {
         this.isNew = isNew;
     }
 
-    /// Opens the file, or makes it.
+    /// Opens or creates the file.
     ///
-    /// @param names what the bytes of a slot are; at most 4,000 bytes
-    /// @param onSlot hears of each slot that was there, with the names of its file
+    /// @param names describes the content of a slot; at most 4,000 bytes
+    /// @param onSlot receives each existing slot, with the names stored in the file
     static SlotFile open(
             Disk disk,
             String name,
@@ -143,14 +146,15 @@ final class SlotFile implements Closeable {
         }
     }
 
-    /// Whether it was made by this call, and lacks what was found in a file of another shape.
+    /// Whether `open` created the file. If so, it lacks the slots that were read from a file with a
+    /// different layout.
     boolean isNew() {
         return isNew;
     }
 
-    /// Writes a slot over.
+    /// Overwrites a slot.
     ///
-    /// @param content what remains of it is at least 1 byte, and 8 less than a slot has at most
+    /// @param content at least 1 remaining byte, and at most the slot size minus 8
     void put(int slot, ByteBuffer content) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(SLOT_HEADER_BYTES + content.remaining());
         bytes.putInt(crc(content.duplicate())).putInt(content.remaining()).put(content).flip();

@@ -1,4 +1,4 @@
-/// What the node remembers of its last day, for who is called when it is over: figures in rings of
-/// a fixed size, and events. Begin with [NodeHistory].
+/// The node's history of the last day, for diagnosis after an incident: metrics in fixed-size ring
+/// buffers, and events. Start with [NodeHistory].
 @org.jspecify.annotations.NullMarked
 package io.mainstay.server.history;

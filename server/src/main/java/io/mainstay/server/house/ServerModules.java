@@ -25,13 +25,14 @@ import io.mainstay.transactions.service.TransactionDomain;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a program is made of. Whoever adds a domain or a head adds a line here; no other file of the server knows it.
+/// The domains and heads that make up a server. A new domain or head needs one line here and in no
+/// other file of the server.
 ///
-/// @param domains in the order in which they start: one may use the api of those before it
-/// @param heads in the order in which they start and are shown
+/// @param domains in start order: a domain may use the API of those before it
+/// @param heads in start and display order
 public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads) {
 
-    /// Mainstay.
+    /// The standard modules.
     public static final ServerModules MAINSTAY =
             new ServerModules(
                     List.of(
@@ -61,14 +62,14 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
         heads = List.copyOf(heads);
     }
 
-    /// The same with one more head.
+    /// Returns these modules plus one more head.
     public ServerModules with(HeadFactory head) {
         List<HeadFactory> more = new ArrayList<>(heads);
         more.add(head);
         return new ServerModules(domains, more);
     }
 
-    /// The same with one more domain.
+    /// Returns these modules plus one more domain.
     public ServerModules with(DomainFactory domain) {
         List<DomainFactory> more = new ArrayList<>(domains);
         more.add(domain);

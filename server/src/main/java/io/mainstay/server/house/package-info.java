@@ -1,4 +1,4 @@
-/// What the program is made of. Start with [ServerModules].
+/// The list of domains and heads that make up the server. Start with [ServerModules].
 @NullMarked
 package io.mainstay.server.house;
 

@@ -14,8 +14,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Makes an admin in the data directory of a node that does not run. Whoever may write that directory owns the node anyway, so
-/// nothing else is asked for; and as no head is started nobody can come in between.
+/// Creates an admin in the data directory of a stopped node. It needs no credentials, because write
+/// access to that directory already gives full control of the node. No head is started, so no
+/// client can interfere.
 public final class AdminUserBootstrap {
 
     private static final long TIMEOUT_SECONDS = 60;
@@ -23,16 +24,16 @@ public final class AdminUserBootstrap {
 
     private AdminUserBootstrap() {}
 
-    /// @param users there are users already, and nothing was changed
-    /// @param password of the admin; empty if nothing was changed
+    /// @param users the number of users that exist
+    /// @param password the admin's password; empty if users already existed and nothing was changed
     public record Result(int users, String password) {}
 
-    /// Durable on return.
+    /// Creates the admin. The change is durable on return.
     ///
-    /// @param password null: a random one
-    /// @param force also if there are users; the one of that name gets the password and becomes an
+    /// @param password null to generate a random one
+    /// @param force proceeds even if users exist; the named user gets the password and becomes an
     ///     admin
-    /// @throws IOException with a sentence for people
+    /// @throws IOException with a user-facing message
     public static Result create(
             NodeConfig config, String name, @Nullable String password, boolean force)
             throws IOException {
@@ -47,8 +48,8 @@ public final class AdminUserBootstrap {
         }
     }
 
-    /// Makes the admin of a node that others will reach and that has no users, if the environment has a password for it: the first of several nodes cannot be given one
-    /// before it runs.
+    /// Creates the admin of an exposed node that has no users, if the environment provides a
+    /// password. The first node of a cluster cannot be given an admin before it runs.
     static void createIfNeeded(NodeConfig config, AccessControl access) throws IOException {
         String password = System.getenv(NewPasswordOptions.ENV_VARIABLE);
         if (config.isExposed()

@@ -4,7 +4,8 @@ import io.mainstay.kernel.cluster.ClusterManager;
 
 import java.time.Duration;
 
-/// Asks the other nodes now and then what time it is there. Written by one thread, read by any.
+/// Periodically compares the clocks of the other nodes with the local one. Updated by one thread,
+/// read by any.
 final class ClockSkewMonitor {
 
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
@@ -25,7 +26,7 @@ final class ClockSkewMonitor {
                         : collector.collectOnce().join().clockSkewMessage();
     }
 
-    /// Which clocks differ, a sentence; empty if none does, as far as is known.
+    /// Returns a message that names the skewed clocks; empty if none is known.
     String skewMessage() {
         return skewMessage;
     }

@@ -6,7 +6,8 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// What was opened, to be closed in the reverse order. One that fails does not keep the others open. Not thread-safe.
+/// Closes resources in the reverse order of their registration. If one fails to close, the others
+/// are still closed. Not thread-safe.
 final class CloseableStack implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CloseableStack.class);

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 
-/// What heads may tell of the cluster: each call asks all nodes.
+/// Implements the cluster operations of the admin API. Status and planning calls query all nodes.
 final class ClusterAdminService implements ClusterAdmin {
 
     private final ClusterManager cluster;
@@ -38,9 +38,10 @@ final class ClusterAdminService implements ClusterAdmin {
     private final ReplaceAndRebalanceHandler operations;
     private final ReplicaMoveHandler replicaMoves;
 
-    /// @param address of this node for others, if an invitation names no port
-    /// @param loopback whether clients of other machines do not reach this node
-    /// @param singleReplicaQueues queues that are on a node only, by names
+    /// @param address this node's peer address, used if an invitation names no port
+    /// @param loopback whether this node is unreachable for clients on other machines
+    /// @param singleReplicaQueues returns the names of the queues whose only replica is on a given
+    ///     node
     ClusterAdminService(
             ClusterManager cluster,
             RaftGroups groups,
@@ -141,7 +142,8 @@ final class ClusterAdminService implements ClusterAdmin {
                         });
     }
 
-    /// @throws NoSuchElementException with a sentence if there is no such node, or more than one
+    /// @throws NoSuchElementException with a user-facing message if no node matches, or more than
+    ///     one
     static int resolveNodeId(Map<Integer, String> names, String node) {
         List<Integer> found =
                 names.entrySet().stream()

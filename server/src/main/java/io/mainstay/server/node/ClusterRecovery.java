@@ -16,17 +16,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/// Goes on with one node of a cluster that lost its majority for good. The node must not run.
+/// Forms a new cluster from one surviving node after the permanent loss of the majority. The node
+/// must be stopped.
 public final class ClusterRecovery {
 
     private ClusterRecovery() {}
 
-    /// What a survivor has.
+    /// The state of a surviving node.
     ///
-    /// @param others where the nodes are that it knew, by number
-    /// @param entries of all logs together: of several survivors the one with most has most
-    /// @param lastEntryTime when the last of them was made, as its leader's clock said
-    /// @param hasDataReplicas whether it has a copy of queues, topics and transactions
+    /// @param others the addresses of the other nodes that it knew, by node id
+    /// @param entries the total of all its logs; the survivor with the most entries has the most
+    ///     data
+    /// @param lastEntryTime the time of the latest entry, by its leader's clock
+    /// @param hasDataReplicas whether it has replicas of queues, topics and transactions
     public record Survivor(
             Map<Integer, String> others,
             Map<Integer, String> names,
@@ -34,9 +36,9 @@ public final class ClusterRecovery {
             Instant lastEntryTime,
             boolean hasDataReplicas) {}
 
-    /// Changes nothing.
+    /// Inspects the data directory without changing it.
     ///
-    /// @throws IOException with a sentence for people if there is nothing to recover
+    /// @throws IOException with a user-facing message if there is nothing to recover
     public static Survivor inspect(NodeConfig config) throws IOException {
         Platform platform = RealPlatform.at(config.dataDir());
         if (RaftGroups.hasBootstrapped(platform) == null) {
@@ -56,9 +58,9 @@ public final class ClusterRecovery {
         }
     }
 
-    /// Makes it the only node of a new cluster, and opens it once as a start does.
+    /// Makes the node the only member of a new cluster, and verifies it with a trial start.
     ///
-    /// @throws IOException with a sentence for people; the same again goes on where it ended
+    /// @throws IOException with a user-facing message; running it again resumes the recovery
     public static RestoreVerifier.Contents run(NodeConfig config) throws IOException {
         Platform platform = RealPlatform.at(config.dataDir());
         try (Closeable lock = lock(config, platform);

@@ -20,15 +20,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Asks all nodes how their part of the cluster is, and answers the others. Thread-safe.
+/// Collects the status reports of all nodes, and serves this node's report to the others.
+/// Thread-safe.
 final class ClusterStatusCollector {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
-    /// A replica that is behind is asked again after this time, then after twice as long, and so on.
+    /// The delay before a lagging replica is queried again. It doubles with each attempt.
     private static final long FIRST_RECHECK_MS = 50;
 
-    /// The last such pause. A replica that takes longer than all of them, 3 s, counts as lagging.
+    /// The last such delay. A replica that is still behind after all attempts (3 s) counts as
+    /// lagging.
     private static final long LAST_RECHECK_MS = 1_600;
 
     private final Supplier<Map<Integer, Set<Impairment>>> impairments;
@@ -37,8 +39,8 @@ final class ClusterStatusCollector {
     private final Clock clock;
     private final String name;
 
-    /// @param name of this node, as its people named it
-    /// @param capacity what it has for copies of queues
+    /// @param name this node's configured name
+    /// @param capacity this node's capacity for data replicas
     ClusterStatusCollector(
             ClusterManager cluster,
             RaftGroups groups,
@@ -59,8 +61,8 @@ final class ClusterStatusCollector {
                                         NodeReport.of(groups, clock.wallMs(), capacity.get()).write()));
     }
 
-    /// A node that has not responded within two seconds is missing in the result. Takes some
-    /// seconds longer while a replica lags.
+    /// Collects a snapshot. A node that does not respond within two seconds is missing from it.
+    /// Takes a few seconds longer while a replica lags.
     CompletableFuture<ClusterStatusSnapshot> collect() {
         return collectOnce().thenCompose(
                         first -> {
@@ -113,8 +115,8 @@ final class ClusterStatusCollector {
                 .toCompletableFuture();
     }
 
-    /// As [#collect], within two seconds; a replica that is a single entry behind counts as
-    /// lagging.
+    /// Like [#collect], but without rechecks: completes within two seconds, and a replica that is a
+    /// single entry behind counts as lagging.
     CompletableFuture<ClusterStatusSnapshot> collectOnce() {
         Map<Integer, String> names = cluster.members().names();
         names.putIfAbsent(groups.nodeId(), name);

@@ -12,15 +12,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// The cluster at one moment, as its nodes told it, and what follows from it.
+/// The status of the cluster at one moment, as reported by its nodes. Derives health, fault
+/// tolerance and whether a node can be stopped.
 ///
-/// @param names of all nodes, by number
-/// @param reports of the nodes that answered, by number
-/// @param clockOffsetsMs of these nodes: how many milliseconds each is ahead of the one that asked
-/// @param writtenBytes what they have written of each raft group, by node and group
-/// @param capacities what they have for copies of queues
-/// @param caughtUp replicas that were behind in `reports` and had applied all of that shortly after
-/// @param impairments of the nodes that have any
+/// @param names the names of all nodes, by node id
+/// @param reports the reports of the nodes that responded, by node id
+/// @param clockOffsetsMs how far each of these nodes' clocks is ahead of the collecting node's
+/// @param writtenBytes the bytes written to each raft group, by node and group
+/// @param capacities each node's capacity for data replicas
+/// @param caughtUp the replicas that lagged in `reports` but caught up shortly afterwards
+/// @param impairments the impairments of the nodes that have any
 record ClusterStatusSnapshot(
         Map<Integer, String> names,
         Map<Integer, List<RaftGroupReport>> reports,
@@ -30,7 +31,7 @@ record ClusterStatusSnapshot(
         Set<Replica> caughtUp,
         Map<Integer, Set<Impairment>> impairments) {
 
-    /// One node's member of one raft group.
+    /// One node's replica of one raft group.
     record Replica(int node, int group) {}
 
     ClusterStatusSnapshot(
@@ -63,10 +64,11 @@ record ClusterStatusSnapshot(
         return new ClusterStatusSnapshot(names, groupReports, clockOffsetsMs, bytes, capacities);
     }
 
-    /// More than a clock that is kept right ever differs.
+    /// A synchronized clock never drifts this far.
     private static final long MAX_CLOCK_SKEW_MS = 1_000;
 
-    /// Each raft group as its leader tells it, or who heard of the newest term.
+    /// Returns each raft group as reported by its leader, or else by the node with the highest
+    /// term.
     Map<Integer, RaftGroupReport> groups() {
         Map<Integer, RaftGroupReport> groups = new TreeMap<>();
         reports.forEach(
@@ -87,7 +89,7 @@ record ClusterStatusSnapshot(
         return reported.term() > known.term() || reported.term() == known.term() && reported.leader() == node;
     }
 
-    /// Entries that the node has not applied yet, over all groups.
+    /// Returns the number of entries that the node has not applied yet, summed over all groups.
     long lag(int node) {
         Map<Integer, RaftGroupReport> groups = groups();
         return reports.getOrDefault(node, List.of()).stream()
@@ -99,12 +101,14 @@ record ClusterStatusSnapshot(
                 .sum();
     }
 
-    /// The node that decides in a group; -1 if there is none, or if it is away and nobody has taken its place yet.
+    /// Returns the group's leader; -1 if there is none, or if it is unreachable and has no
+    /// successor yet.
     int leader(RaftGroupReport group) {
         return reports.containsKey(group.leader()) ? group.leader() : -1;
     }
 
-    /// Entries of one group that each of its nodes has not applied yet, by number; of those that answered.
+    /// Returns the number of the group's entries that each responding replica has not applied yet,
+    /// by node id.
     Map<Integer, Long> lag(RaftGroupReport group) {
         Map<Integer, Long> behind = new TreeMap<>();
         reports.forEach(
@@ -121,12 +125,12 @@ record ClusterStatusSnapshot(
         return behind;
     }
 
-    /// Bytes of entries that the group's leader has written since it started.
+    /// Returns the entry bytes that the group's leader has written since it started.
     long writtenByLeader(RaftGroupReport group) {
         return writtenBytes.getOrDefault(group.leader(), Map.of()).getOrDefault(group.id(), 0L);
     }
 
-    /// Whether a node has copies of what queues hold, or had them when it was heard last.
+    /// Whether a node hosts data replicas, or did when it was last reachable.
     boolean hasDataReplicas(int node) {
         return reports.getOrDefault(node, List.of()).stream().anyMatch(RaftGroupReport::isDataGroup)
                 || groups().values().stream()
@@ -145,7 +149,8 @@ record ClusterStatusSnapshot(
         return (int) groups().values().stream().filter(group -> group.leader() == node).count();
     }
 
-    /// How many more voters the group could lose, if `without` is lost; below 0 it stands still.
+    /// Returns how many more voters the group can lose after losing `without`. A negative result
+    /// means that it has no quorum.
     private int faultTolerance(RaftGroupReport group, Set<Integer> without) {
         long inSync =
                 group.voters().stream()
@@ -154,20 +159,20 @@ record ClusterStatusSnapshot(
         return (int) inSync - (group.voters().size() / 2 + 1);
     }
 
-    /// Whether a node has applied all that the group's leader had applied when the picture was
-    /// taken, then or shortly after.
+    /// Whether a node has applied everything that the group's leader had applied when this snapshot
+    /// was taken, either then or shortly afterwards.
     boolean isInSync(int node, RaftGroupReport group) {
         return caughtUp.contains(new Replica(node, group.id()))
                 || hasApplied(reports.getOrDefault(node, List.of()), group);
     }
 
-    /// @param report of one node
+    /// @param report the report of one node
     static boolean hasApplied(List<RaftGroupReport> report, RaftGroupReport group) {
         return report.stream()
                 .anyMatch(item -> item.id() == group.id() && item.applied() >= group.applied());
     }
 
-    /// The voters that responded and are behind.
+    /// Returns the voters that responded and are lagging.
     Set<Replica> lagging() {
         Set<Replica> lagging = new HashSet<>();
         for (RaftGroupReport group : groups().values()) {
@@ -180,14 +185,15 @@ record ClusterStatusSnapshot(
         return lagging;
     }
 
-    /// What others go on with: the registry, what the cluster knows of itself, and queues with replicas.
+    /// Returns the groups that the whole cluster depends on: the registry, the cluster metadata,
+    /// and the replicated data groups.
     private Collection<RaftGroupReport> sharedGroups() {
         return groups().values().stream()
                 .filter(group -> !group.isDataGroup() || group.voters().size() > 1)
                 .toList();
     }
 
-    /// Whether some queues are on one node only.
+    /// Whether any data group has a single voter.
     private boolean hasUnreplicatedDataGroups() {
         return groups().values().stream()
                 .anyMatch(group -> group.isDataGroup() && group.voters().size() == 1);
@@ -197,13 +203,13 @@ record ClusterStatusSnapshot(
         return NodeDisplayNames.display(names, node);
     }
 
-    /// Returns the node's name if it is unique and a shell takes it as it is, else its number.
+    /// Returns the node's name if it is unique and needs no shell quoting, else its id.
     static String commandLineName(Map<Integer, String> names, int node) {
         String name = NodeDisplayNames.display(names, node);
         return name.matches("\\w[\\w.-]*") ? name : Integer.toString(node);
     }
 
-    /// Which clocks differ, a sentence; empty if none does.
+    /// Returns a message that names the skewed clocks; empty if there are none.
     String clockSkewMessage() {
         String skewed =
                 clockOffsetsMs.entrySet().stream()
@@ -240,12 +246,13 @@ record ClusterStatusSnapshot(
         return String.join(", ", unreachable) + (unreachable.size() == 1 ? " is" : " are") + " unreachable";
     }
 
-    /// How the cluster is, as far as its size allows.
+    /// The health of the cluster, relative to what its size allows.
     enum State {
         HEALTHY,
-        /// Everything works, and less may be lost than if all nodes were there.
+        /// Everything works, but the cluster tolerates fewer failures than it would with all nodes
+        /// up.
         DEGRADED,
-        /// Something that everybody needs cannot be changed.
+        /// A shared raft group has no quorum and accepts no writes.
         HALTED
     }
 
@@ -258,7 +265,8 @@ record ClusterStatusSnapshot(
         return complete && fullyRedundant && impairments.isEmpty() ? State.HEALTHY : State.DEGRADED;
     }
 
-    /// Whether the vote of a node that was taken out still counts somewhere: so it is for a moment.
+    /// Whether a removed node is still a voter in some group, which is briefly the case after a
+    /// removal.
     private boolean hasRemovedVoter() {
         return sharedGroups().stream().anyMatch(group -> !names.keySet().containsAll(group.voters()));
     }
@@ -267,7 +275,7 @@ record ClusterStatusSnapshot(
         return sharedGroups().stream().filter(group -> faultTolerance(group, Set.of()) < 0).toList();
     }
 
-    /// How many nodes may be lost, whichever they are.
+    /// Returns how many arbitrary nodes can fail.
     private int faultTolerance() {
         return faultTolerance(sharedGroups());
     }
@@ -276,12 +284,12 @@ record ClusterStatusSnapshot(
         return groups.stream().mapToInt(group -> faultTolerance(group, Set.of())).min().orElse(0);
     }
 
-    /// How many of the nodes without copies of queues may be lost.
+    /// Returns how many nodes without data replicas can fail.
     private int nonDataFaultTolerance() {
         return faultTolerance(sharedGroups().stream().filter(group -> !group.isDataGroup()).toList());
     }
 
-    /// What stands still, the first half of a sentence.
+    /// Describes what is unavailable, as the first half of a message.
     private String describeHalted(List<RaftGroupReport> halted) {
         if (halted.size() == sharedGroups().size()) {
             return "The cluster has no quorum";
@@ -292,7 +300,7 @@ record ClusterStatusSnapshot(
                         + halted.stream().map(RaftGroupReport::name).collect(Collectors.joining(", "));
     }
 
-    /// What may be lost, and which nodes are impaired.
+    /// Describes the fault tolerance and names the impaired nodes.
     String summary() {
         StringBuilder text = new StringBuilder(faultToleranceSummary());
         impairments.forEach(
@@ -335,7 +343,7 @@ record ClusterStatusSnapshot(
                 + (hasUnreplicatedDataGroups() ? " Queues are not replicated." : "");
     }
 
-    /// Whether all others go on without it.
+    /// Whether all shared groups keep their quorum without the node.
     boolean canStop(int node) {
         return names.size() > 1 && canStop(Set.of(node));
     }
@@ -354,9 +362,10 @@ record ClusterStatusSnapshot(
         return canStop(without) ? List.of() : List.copyOf(low);
     }
 
-    /// Whether a whole zone may be lost, a sentence; empty if fewer than two have names, or too many nodes are away already.
+    /// Returns a message on whether the cluster survives the loss of a whole zone. Empty if fewer
+    /// than two zones have names, or if a quorum is already lost.
     ///
-    /// @param zones by node
+    /// @param zones the zone by node id
     String zoneMessage(Map<Integer, String> zones) {
         Map<String, Set<Integer>> nodes = new TreeMap<>();
         zones.forEach(
@@ -386,7 +395,7 @@ record ClusterStatusSnapshot(
                         .formatted(String.join("; ", needed));
     }
 
-    /// The answer to whether the node may be stopped.
+    /// Returns a message that says whether the node can be stopped.
     String stopMessage(int node) {
         if (names.size() == 1) {
             return "No: %s is the only node.".formatted(name(node));
@@ -412,7 +421,7 @@ record ClusterStatusSnapshot(
                 .formatted(name(node), quorumLossReason(node));
     }
 
-    /// Why the others would stand still without the node.
+    /// Explains why the cluster would lose its quorum without the node.
     String quorumLossReason(int node) {
         boolean onlyVoter = sharedGroups().stream().anyMatch(group -> group.voters().equals(List.of(node)));
         return onlyVoter ? "it is the only voter" : describeUnavailable();

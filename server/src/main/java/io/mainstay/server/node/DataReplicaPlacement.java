@@ -4,29 +4,30 @@ import io.mainstay.kernel.cluster.VoterPlan;
 
 import java.util.List;
 
-/// Who has copies of queues at one moment, and who needs them.
+/// The placement of the data replicas in one status snapshot.
 record DataReplicaPlacement(ClusterStatusSnapshot snapshot) {
 
     private List<RaftGroupReport> dataGroups() {
         return snapshot.groups().values().stream().filter(RaftGroupReport::isDataGroup).toList();
     }
 
-    /// How many raft groups have queues.
+    /// Returns the number of data groups.
     int groupCount() {
         return dataGroups().size();
     }
 
-    /// In how many raft groups with queues a node votes.
+    /// Returns the number of data groups in which a node is a voter.
     long voterGroupCount(int node) {
         return dataGroups().stream().filter(group -> group.voters().contains(node)).count();
     }
 
-    /// Whether a node votes in all of them.
+    /// Whether a node is a voter in every data group.
     boolean isVoterInAll(int node) {
         return voterGroupCount(node) == dataGroups().size();
     }
 
-    /// Whether all copies that there are to be are on other nodes, and nothing needs those of this one.
+    /// Whether other nodes have all required replicas and are in sync, so that this node's replicas
+    /// are no longer needed.
     boolean canRelease(int node) {
         List<RaftGroupReport> all = dataGroups();
         return !all.isEmpty()

@@ -16,20 +16,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The heads of a node that listen. Started by one thread, asked by any.
+/// Starts a node's heads and lists their endpoints. One thread starts them; any thread may query.
 final class HeadManager {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeadManager.class);
 
-    /// Grows as heads start: requests read it meanwhile.
+    /// Grows as heads start, while requests already read it.
     private final List<Head> running = new CopyOnWriteArrayList<>();
 
-    /// Starts those that are turned on, one after the other.
+    /// Starts the enabled heads, one after the other.
     ///
-    /// @param hasDataReplicas whether this node has a copy of what queues, topics and transactions
-    ///     hold
-    /// @param parts takes each as soon as it runs
-    /// @throws IOException of the first that cannot start; those before it are in `parts`
+    /// @param hasDataReplicas whether this node hosts replicas of queues, topics and transactions
+    /// @param parts receives each head as soon as it runs
+    /// @throws IOException from the first head that fails to start; the earlier ones are in `parts`
     void start(List<HeadFactory> factories, HeadContext context, boolean hasDataReplicas, CloseableStack parts)
             throws IOException {
         for (HeadFactory factory : factories) {
@@ -60,7 +59,7 @@ final class HeadManager {
     }
 
     List<Endpoint> endpoints() {
-        // Asked before each call to a branch.
+        // Called before every call to a transaction branch.
         List<Endpoint> all = new ArrayList<>();
         for (Head head : running) {
             all.addAll(head.endpoints());
@@ -68,7 +67,7 @@ final class HeadManager {
         return all;
     }
 
-    /// URL of each port by its name.
+    /// Returns the URL of each port, by name.
     Map<String, String> addresses() {
         Map<String, String> addresses = new LinkedHashMap<>();
         endpoints().forEach(endpoint -> addresses.put(endpoint.id(), endpoint.url()));

@@ -34,8 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/// Fills the node's [NodeHistory]: figures at each of its steps, and each second what began or
-/// ended.
+/// Feeds the [NodeHistory]: samples the metrics at each step, and checks for state changes every
+/// second.
 final class HistorySampler implements AutoCloseable {
 
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
@@ -62,7 +62,7 @@ final class HistorySampler implements AutoCloseable {
     private Counters lastCounters;
     private long step;
 
-    /// What only grows, at one moment.
+    /// The monotonic counters at one moment.
     private record Counters(
             long nanos,
             MessageCounts messages,
@@ -95,7 +95,7 @@ final class HistorySampler implements AutoCloseable {
         this.task = platform.threads().every("mainstay-history", TICK_INTERVAL, this::tick);
     }
 
-    /// What is worth a look though the node is well: sentences without their ends.
+    /// Returns notices that deserve attention even on a healthy node, without final periods.
     List<String> notes() {
         return lostServices.notes();
     }
@@ -184,7 +184,7 @@ final class HistorySampler implements AutoCloseable {
         try {
             set(values, HistorySeries.DISK_FREE, platform.disk().usableBytes());
         } catch (IOException unknown) {
-            // It stays "not known"; who writes tells what is wrong with the disk.
+            // The value stays unknown. The code that writes to the disk reports its errors.
         }
         history.add(values);
     }

@@ -10,9 +10,10 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.Comparator;
 
-/// This JVM's memory. Thread-safe.
+/// Measures this JVM's memory. Thread-safe.
 ///
-/// What is used of a heap says little: it fills with garbage up to the next collection. What was left after the last one is alive, but for what died since.
+/// Heap usage says little, because the heap fills with garbage until the next collection. The usage
+/// after the last collection is the live data, plus whatever has become garbage since.
 final class JvmMemoryProbe implements MemoryProbe {
 
     private final MemoryPoolMXBean old = oldGeneration();
@@ -22,7 +23,8 @@ final class JvmMemoryProbe implements MemoryProbe {
                     .findFirst()
                     .orElseThrow();
 
-    /// By its name, or else the largest one: collectors call it Tenured Gen, PS Old Gen, G1 Old Gen, ZGC Old Generation.
+    /// Finds the pool by name, or else takes the largest. Collectors call it Tenured Gen, PS Old
+    /// Gen, G1 Old Gen or ZGC Old Generation.
     private static MemoryPoolMXBean oldGeneration() {
         return ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP)
@@ -40,7 +42,8 @@ final class JvmMemoryProbe implements MemoryProbe {
     public Reading read() {
         MemoryUsage live = Check.present(old.getCollectionUsage(), "no collection usage for memory pool %s", old.getName());
         long max = live.getMax() > 0 ? live.getMax() : Runtime.getRuntime().maxMemory();
-        // Netty counts its buffers by itself, under the same bound; -1: it does not.
+        // Netty counts its own buffers against the same limit, and returns -1 if it does not count
+        // them.
         long direct = Math.max(PlatformDependent.usedDirectMemory(), buffers.getMemoryUsed());
         return new Reading(
                 old.getUsage().getUsed(),

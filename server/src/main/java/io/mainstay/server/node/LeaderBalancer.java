@@ -9,37 +9,39 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
-/// Who is to lead which raft group, so that each node has about the same to do, by as few moves as that takes.
+/// Plans a leader for each raft group, so that all nodes carry about the same load, with as few
+/// leader moves as possible.
 ///
-/// @param leaders of all groups that more than one node can lead, by their ids
-/// @param moves what is different from before
-/// @param before what each node had to do of all that is led, as a fraction
-/// @param after what it will have
+/// @param leaders the planned leader by group id, for all groups with more than one voter
+/// @param moves the changes from the current leaders
+/// @param before each node's current fraction of the total leader load
+/// @param after each node's fraction after the moves
 record LeaderBalancer(
         Map<Integer, Integer> leaders,
         List<Move> moves,
         Map<Integer, Double> before,
         Map<Integer, Double> after) {
 
-    /// A raft group that another node is to lead.
+    /// A leadership transfer of one raft group.
     ///
-    /// @param share what it is of all that is led
+    /// @param share the group's fraction of the total leader load
     record Move(String group, int from, int to, double share) {}
 
-    /// Of what a group costs, the part that each one costs however little it has to do.
+    /// The part of the total cost that is spread evenly over the groups, regardless of their
+    /// traffic.
     private static final double FIXED_COST_SHARE = 0.2;
 
-    /// Less than this in all says nothing about the next minutes.
+    /// A sample with less total traffic than this does not predict the next minutes.
     private static final long MIN_SAMPLE_BYTES = 64 << 10;
 
-    /// An entry costs about as much as so many bytes.
+    /// The approximate cost of one entry, in bytes.
     private static final long ENTRY_COST_BYTES = 1 << 10;
 
-    /// A move that brings less is not worth the pause of the group's clients.
+    /// A smaller gain does not justify pausing the group's clients.
     private static final double MIN_GAIN = 0.000_2;
 
-    /// @param earlier the cluster some seconds before `now`
-    /// @param mayLead whether a node is there and not drained
+    /// @param earlier a snapshot taken a few seconds before `now`
+    /// @param mayLead whether a node is reachable and not drained
     static LeaderBalancer of(ClusterStatusSnapshot earlier, ClusterStatusSnapshot now, IntPredicate mayLead) {
         Collection<RaftGroupReport> groups = now.groups().values();
         Map<Integer, Long> load = new TreeMap<>();
@@ -52,7 +54,7 @@ record LeaderBalancer(
         return of(groups, load, mayLead);
     }
 
-    /// @param load of each group in bytes, by its id
+    /// @param load the load in bytes, by group id
     static LeaderBalancer of(Collection<RaftGroupReport> groups, Map<Integer, Long> load, IntPredicate mayLead) {
         long total = load.values().stream().mapToLong(Long::longValue).sum();
         double fixed = total < MIN_SAMPLE_BYTES ? 1 : FIXED_COST_SHARE;
@@ -95,12 +97,13 @@ record LeaderBalancer(
         return new LeaderBalancer(leaders, moves, before, nodeLoads);
     }
 
-    /// What a move costs by itself: clients of the group pause for a moment, and those of a busy one are many.
+    /// The cost of a move per unit of weight: the group's clients pause briefly, and a busy group
+    /// has many.
     private static final double MOVE_COST = 0.05;
 
     private record Candidate(int group, int from, int to, double weight, double gain) {}
 
-    /// The move that makes the nodes most alike; `null` if none does.
+    /// Returns the move that evens out the load the most, or `null` if no move helps.
     private static @Nullable Candidate bestMove(
             Collection<RaftGroupReport> groups,
             Map<Integer, Double> weights,
@@ -112,7 +115,7 @@ record LeaderBalancer(
             int from = leaders.getOrDefault(group.id(), -1);
             double weight = weights.getOrDefault(group.id(), 0.0);
             for (int to : group.voters()) {
-                // What the sum of squares loses.
+                // The gain is the decrease in the sum of the squared node loads.
                 double loadDifference = nodeLoads.getOrDefault(from, 0.0) - nodeLoads.getOrDefault(to, 0.0);
                 double gain = 2 * weight * (loadDifference - weight) - MOVE_COST * weight;
                 if (from >= 0

@@ -15,18 +15,21 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Whether this node has copies of queues: it takes them when too few others have them, and lets go of them when people wanted them elsewhere and all of them are there. Either
-/// way it starts anew. One thread.
+/// Decides whether this node hosts data replicas. Acquires them when too few other nodes have them.
+/// Releases them when the operator has moved them and the other nodes have them all. Both changes
+/// restart the node. Confined to one thread.
 final class LocalReplicaManager {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicaManager.class);
 
-    /// Before a node takes copies that nobody wanted there; the next ones in line wait longer, so that one of them does.
+    /// The wait before a node acquires replicas without being asked to. Later candidates wait
+    /// longer, so that only one of them acts.
     private static final int MIN_WAIT_TICKS = 2;
 
     private static final int TICKS_PER_CANDIDATE = 6;
 
-    /// For each node ahead in line that does not respond: it may be restarting to get the replicas.
+    /// The wait for each unreachable candidate ahead of this node, which may be restarting to
+    /// acquire the replicas.
     private static final int TICKS_PER_UNREACHABLE_CANDIDATE = 24;
 
     private final ClusterManager cluster;
@@ -36,8 +39,8 @@ final class LocalReplicaManager {
     private final CompletableFuture<String> restartRequested;
     private int ticksMissing;
 
-    /// @param acceptsReplicas whether this node may have copies of queues
-    /// @param restartRequested completes with a sentence when this node is to start again
+    /// @param acceptsReplicas whether this node may host data replicas
+    /// @param restartRequested completed with a reason when this node must restart
     LocalReplicaManager(
             ClusterManager cluster,
             RaftGroups groups,
@@ -51,7 +54,7 @@ final class LocalReplicaManager {
         this.restartRequested = restartRequested;
     }
 
-    /// Whether something may be to be done: only then it is worth to ask the other nodes.
+    /// Whether a change may be needed. Only then is it worth querying the other nodes.
     boolean mayNeedChange() {
         Collection<ClusterMember> members = cluster.members().byNode().values();
         boolean hasReplicas = !groups.hosted(GroupKind.QUEUES).isEmpty();
@@ -65,7 +68,7 @@ final class LocalReplicaManager {
         return preference(members, node) == ClusterMember.ReplicaPreference.ELSEWHERE;
     }
 
-    /// Does it, if [#mayNeedChange].
+    /// Acquires or releases the replicas if necessary. Called only if [#mayNeedChange].
     void reconcile(ClusterStatusSnapshot now) {
         Collection<ClusterMember> members = cluster.members().byNode().values();
         int self = groups.nodeId();
@@ -87,8 +90,9 @@ final class LocalReplicaManager {
             acquireReplicas();
             return;
         }
-        // Recorded first, so that the next nodes in line do not step in while this one restarts.
-        // An earlier wish to have them elsewhere counts no more: there is nobody else.
+        // Record the intent first, so that the next candidates do not step in while this node
+        // restarts. This overrides an earlier request to move the replicas away, because no other
+        // node can take them.
         cluster.setReplicaPreference(self, ClusterMember.ReplicaPreference.WANTED)
                 .whenComplete(
                         (done, failure) -> {
@@ -108,12 +112,13 @@ final class LocalReplicaManager {
                 .orElse(ClusterMember.ReplicaPreference.AS_USUAL);
     }
 
-    /// At how many looks in a row copies must be missing before this node takes them; -1: that is up to others, or none are missing.
+    /// Returns for how many consecutive ticks replicas must be missing before this node acquires
+    /// them; -1 if none are missing or another node is responsible.
     static int ticksBeforeAcquiring(ClusterStatusSnapshot now, Collection<ClusterMember> members, int self) {
         ReplicaMoveProgress progress = ReplicaMoveProgress.of(now, members);
         if (progress != null && !progress.isTransferComplete() && progress.to() != 0 && progress.to() != self) {
-            // Nothing is missing: who gives its copies keeps them until that node has everything,
-            // however long it is away.
+            // Nothing is missing: the source keeps its replicas until the target has caught up,
+            // however long the target is down.
             return -1;
         }
         List<Integer> eligible = VoterPlan.dataNodeCandidates(members);

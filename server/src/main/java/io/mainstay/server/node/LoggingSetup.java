@@ -11,18 +11,19 @@ import ch.qos.logback.core.encoder.Encoder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How the node writes its log: lines for people on a terminal, one JSON object a line otherwise. Always to standard error, as
-/// standard output belongs to what the command prints.
+/// Configures logging: text lines on a terminal, and one JSON object per line otherwise. Logs
+/// always go to standard error, because standard output is reserved for the command's output.
 public final class LoggingSetup {
 
-    /// A message is one line, and none of its characters tells the terminal anything: names in it may be a stranger's.
+    /// Replaces control characters, so that a message is one line and cannot send escape sequences
+    /// to the terminal. Names in it may come from untrusted clients.
     private static final String PATTERN =
             "%d{HH:mm:ss.SSS} %-5level %-18.18logger{0} %replace(%msg){'[\\x00-\\x08\\x0a-\\x1f\\x7f-\\x9f]', '?'}%n";
 
     private LoggingSetup() {}
 
-    /// @param json one JSON object a line
-    /// @param level a level of SLF4J for our own loggers; libraries speak from `WARN` up
+    /// @param json whether to write one JSON object per line
+    /// @param level the SLF4J level of Mainstay's own loggers; libraries log `WARN` and above
     public static void configure(boolean json, String level) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
@@ -38,10 +39,10 @@ public final class LoggingSetup {
         Level ownLevel = Level.toLevel(level, Level.INFO);
         context.getLogger("io.mainstay").setLevel(ownLevel);
         context.getLogger("audit").setLevel(Level.INFO);
-        // Its warnings tell of elections and fetches that are part of normal life; the group
-        // package logs what matters.
+        // Kafka warns about routine elections and fetches. The raft group package logs the relevant
+        // events.
         context.getLogger("org.apache.kafka").setLevel(Level.ERROR);
-        // It complains of machines that have loopback only.
+        // Netty warns on machines that have only a loopback interface.
         context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     }
 

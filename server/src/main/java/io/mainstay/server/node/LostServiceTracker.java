@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Services whose last instance went within the last hour, and that have none since. The node is well without them, and whoever is called at night wants to know.
-/// One thread changes it, all may read the sentence.
+/// Tracks the services that lost their last instance within the last hour and still have none. This
+/// does not affect the node's health, but an on-call operator wants to know. One thread updates it;
+/// any thread may read the notes.
 final class LostServiceTracker {
 
     static final long RETENTION_MS = 3_600_000;
@@ -27,7 +28,6 @@ final class LostServiceTracker {
         this.registry = registry;
     }
 
-    /// An instance went.
     void onInstanceRemoved(Change change) {
         if (lostAtMs.size() < MAX_SERVICES) {
             var key = change.instance().key();
@@ -37,7 +37,7 @@ final class LostServiceTracker {
         }
     }
 
-    /// Forgets who is back, and what is long ago.
+    /// Drops the services that have an instance again, and expired entries.
     void tick(long nowMs) {
         lostAtMs.entrySet()
                 .removeIf(
@@ -49,7 +49,7 @@ final class LostServiceTracker {
         notes = lostAtMs.isEmpty() ? List.of() : List.of(describe());
     }
 
-    /// One sentence without its end, or none.
+    /// Returns one message without a final period, or an empty list.
     List<String> notes() {
         return notes;
     }

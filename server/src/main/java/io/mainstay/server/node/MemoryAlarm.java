@@ -4,21 +4,23 @@ import io.mainstay.platform.Clock;
 
 import java.time.Duration;
 
-/// Whether memory is so short that publishers must wait. A queue takes little heap however long it
-/// is, but connections, unsettled deliveries, open transactions and queues themselves do take some,
-/// and a process without memory is gone: the watermark stops what makes them grow before that.
+/// Decides whether memory is so low that publishers must be blocked. A queue needs little heap
+/// however long it is, but connections, unacked deliveries, open transactions and the queues
+/// themselves need some. The watermark stops their growth before the process runs out of memory.
 ///
-/// It rings at the watermark and ends [#HYSTERESIS] below it. What is alive is known by a
-/// collection only, and the next one may come when it is too late: when the old generation is
-/// nearly full, half way from the watermark, garbage is collected, not more often than every
+/// The alarm is raised at the watermark and cleared [#HYSTERESIS] below it. Only a collection
+/// reveals the live size, and the next one may come too late. So this class forces a collection
+/// when old generation usage is halfway between the watermark and full, at most once per
 /// [#MIN_GC_INTERVAL].
 ///
-/// While the heap is why it rings, garbage is collected every [#ALARM_GC_INTERVAL]: where nothing
-/// is published little is allocated, and nobody would notice that consumers have made room.
-/// [#check] is called by one thread; others may ask.
+/// While the heap is the cause of the alarm, it forces a collection every [#ALARM_GC_INTERVAL].
+/// With publishers blocked little is allocated, so the memory that consumers free would otherwise
+/// go unnoticed.
+///
+/// One thread calls [#check]; any thread may read the result.
 final class MemoryAlarm {
 
-    /// Share of what there is.
+    /// A fraction of the maximum.
     static final double HYSTERESIS = 0.05;
 
     static final Duration ALARM_GC_INTERVAL = Duration.ofSeconds(10);
@@ -32,7 +34,8 @@ final class MemoryAlarm {
     private volatile boolean low;
     private volatile MemoryProbe.Reading last;
 
-    /// @param watermarkPercent of the heap's old generation, and of the memory for buffers beside it, each for itself
+    /// @param watermarkPercent applies separately to the heap's old generation and to direct buffer
+    ///     memory
     MemoryAlarm(MemoryProbe probe, int watermarkPercent, Clock clock) {
         this.probe = probe;
         this.watermark = watermarkPercent / 100.0;
@@ -42,7 +45,7 @@ final class MemoryAlarm {
         this.low = last.reaches(watermark);
     }
 
-    /// @return whether memory is short now
+    /// @return whether memory is low now
     boolean check() {
         MemoryProbe.Reading now = probe.read();
         if (!low && now.usedReaches((1 + watermark) / 2) && hasElapsed(MIN_GC_INTERVAL)) {
@@ -70,12 +73,12 @@ final class MemoryAlarm {
         return low;
     }
 
-    /// What was alive at the last look: heap and buffers.
+    /// Returns the live heap plus the direct buffers at the last check.
     long usedBytes() {
         return last.liveBytes() + last.directBytes();
     }
 
-    /// The watermark of both together.
+    /// Returns the combined watermark of heap and direct buffers.
     long limitBytes() {
         return (long) (watermark * (last.liveMaxBytes() + last.directMaxBytes()));
     }

@@ -1,18 +1,19 @@
 package io.mainstay.server.node;
 
-/// How much of its memory the process needs.
+/// Measures the memory use of the process.
 interface MemoryProbe {
 
     Reading read();
 
-    /// Collects garbage now, so that the next reading says what is alive.
+    /// Runs a garbage collection, so that the next reading shows the live size.
     void collect();
 
-    /// @param usedBytes of the heap's old generation, with what is garbage
-    /// @param liveBytes of the heap's old generation, after the last collection that looked at all of it; 0 before the first one
-    /// @param liveMaxBytes what that generation may hold
-    /// @param directBytes buffers beside the heap
-    /// @param directMaxBytes what they may take
+    /// @param usedBytes the usage of the heap's old generation, including garbage
+    /// @param liveBytes the usage of the old generation after its last full collection; 0 before
+    ///     the first one
+    /// @param liveMaxBytes the maximum size of the old generation
+    /// @param directBytes the usage of off-heap buffers
+    /// @param directMaxBytes the limit of off-heap buffers
     record Reading(
             long usedBytes,
             long liveBytes,

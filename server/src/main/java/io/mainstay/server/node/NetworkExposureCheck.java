@@ -10,7 +10,8 @@ import org.slf4j.LoggerFactory;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/// What must hold, and what must be said, before a node listens where other machines can reach it.
+/// Enforces the security preconditions for listening on an address that other machines can reach,
+/// and logs the related warnings.
 final class NetworkExposureCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(NetworkExposureCheck.class);
@@ -24,7 +25,8 @@ final class NetworkExposureCheck {
                 .collect(Collectors.joining(", "));
     }
 
-    /// @throws NodeStartException if everybody could do everything; it says what to type
+    /// @throws NodeStartException if the node would be exposed without users; the message gives the
+    ///     command that creates one
     static void check(NodeConfig config, AccessControl access) throws NodeStartException {
         if (!config.isExposed()) {
             if (!access.isAuthRequired()) {

@@ -10,16 +10,16 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
 
-/// How much room there is on a node for copies of queues.
+/// A node's capacity for hosting data replicas.
 ///
-/// @param freeBytes of the disk with the data directory; -1 if they are not known
-/// @param journalBytes what the node's journal takes: copies of queues are in there
-/// @param busyPercent the work of its machine in the last minute, by that of all its processors;
-///     above 100 some of it waits. 0 where the system does not tell
-/// @param acceptsReplicas whether it may have copies of queues
+/// @param freeBytes the free space on the data directory's disk; -1 if unknown
+/// @param journalBytes the size of the node's journal, which contains its data replicas
+/// @param busyPercent the one-minute load average as a percentage of the CPU count; above 100, work
+///     is queuing. 0 if the system does not report it
+/// @param acceptsReplicas whether the node may host data replicas
 record NodeCapacity(long freeBytes, long journalBytes, int busyPercent, boolean acceptsReplicas) {
 
-    /// Of a node of an earlier release.
+    /// Used for a node of an earlier release.
     static final NodeCapacity UNKNOWN = new NodeCapacity(-1, 0, 0, false);
 
     static NodeCapacity of(Disk disk, Journal journal, boolean acceptsReplicas) {

@@ -50,14 +50,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
-/// What a node is without its heads: the data directory with its lock, journal, raft groups and
-/// domains, all of them ready. Nobody can reach it from outside the process, and no lease ends
-/// before the domains are [opened][Domain#onListening].
+/// A node without its heads: the locked data directory, the journal, the raft groups and the
+/// domains, all ready. It is not reachable from outside the process, and no lease expires before
+/// the domains are [opened][Domain#onListening].
 ///
-/// @param services what the domains offer
-/// @param domains in the order in which they were started
-/// @param cluster this node among the others
-/// @param parts what is ended, last first
+/// @param services the services that the domains provide
+/// @param domains in start order
+/// @param cluster this node's cluster membership
+/// @param parts the resources to close, in reverse order
 record NodeCore(
         Platform platform,
         SegmentedJournal journal,
@@ -68,7 +68,7 @@ record NodeCore(
         CloseableStack parts)
         implements AutoCloseable {
 
-    /// As many nodes have what queues hold.
+    /// The number of nodes that host data replicas.
     private static final int DATA_REPLICAS = 3;
 
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
@@ -76,23 +76,24 @@ record NodeCore(
     private static final int DEFAULT_PEER_PORT = 7000;
     private static final Duration LEADER_TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
-    /// Opens the data directory, or makes it; returns when everything that was acknowledged before is visible again.
+    /// Opens or creates the data directory. Returns when every previously acknowledged change is
+    /// visible again.
     ///
-    /// @throws IOException with a sentence for people; everything that was opened is closed again
+    /// @throws IOException with a user-facing message, after closing everything that was opened
     static NodeCore open(NodeConfig config) throws IOException {
         return open(config, new NodeServices());
     }
 
-    /// Opens it with what the node itself offers its domains. See the first method.
+    /// Like [#open(NodeConfig)], with the services that the node itself provides to its domains.
     static NodeCore open(NodeConfig config, NodeServices services) throws IOException {
         try (StartupProgressLogger progress = new StartupProgressLogger()) {
             return open(config, services, progress);
         }
     }
 
-    /// As the others.
+    /// Like [#open(NodeConfig, Services)].
     ///
-    /// @param progress hears what it does
+    /// @param progress receives the startup steps
     static NodeCore open(NodeConfig config, NodeServices services, StartupProgressLogger progress) throws IOException {
         CloseableStack parts = new CloseableStack();
         try {
@@ -115,7 +116,7 @@ record NodeCore(
         }
     }
 
-    /// @return `null`: it is to be opened again, and has copies of queues then
+    /// @return `null` if the node must be reopened to host data replicas
     private static @Nullable NodeCore open(
             NodeConfig config, NodeServices services, CloseableStack parts, StartupProgressLogger progress)
             throws IOException, InterruptedException {
@@ -194,9 +195,9 @@ record NodeCore(
                 : null;
     }
 
-    /// Waits until the raft groups are served, and starts the domains.
+    /// Waits until the raft groups are in service, and starts the domains.
     ///
-    /// @return false: it is to be opened again, and has copies of queues then
+    /// @return false if the node must be reopened to host data replicas
     private boolean startDomains(NodeConfig config, PlacementMachine placement, StartupProgressLogger progress)
             throws IOException, InterruptedException {
         StartupReadiness readiness = new StartupReadiness(groups, cluster);
@@ -292,7 +293,8 @@ record NodeCore(
         }
     }
 
-    /// A node that is alone writes what its release knows from its first start on: the way back is a backup.
+    /// Raises a standalone node to its release's newest format at its first start. A downgrade then
+    /// needs a backup.
     private static void raiseFormatLevel(RaftGroup meta, PlacementMachine placement)
             throws IOException, InterruptedException {
         if (placement.placement().level() >= FormatLevel.NEWEST) {
@@ -321,13 +323,14 @@ record NodeCore(
         return new JoinTarget(new AdvertisedPeerAddress("", DEFAULT_PEER_PORT).withDefaultPort(address), token);
     }
 
-    /// Where other nodes reach this one.
+    /// Returns the address at which other nodes reach this one.
     static AdvertisedPeerAddress peerAddress(NodeConfig config) {
         return new AdvertisedPeerAddress(
                 config.values().text("cluster.address"), config.values().intValue("peer.port"));
     }
 
-    /// A planned stop is no fault: whoever leads next does so before this node goes.
+    /// Transfers leadership before this node stops, so that a planned shutdown does not act like a
+    /// failure.
     private static void transferLeadership(RaftGroups groups) {
         try {
             groups.resignAll(LEADER_TRANSFER_TIMEOUT);
@@ -343,13 +346,14 @@ record NodeCore(
                 queueGroups,
                 defaults.serviceGroups(),
                 defaults.nodeLocalGroups(),
-                // Who wants small files wants a small journal.
+                // Small segments indicate that the operator wants a small journal.
                 Math.min(defaults.snapshotLogBytes(), segmentBytes),
                 defaults.snapshotInterval(),
                 defaults.maxPendingBytes());
     }
 
-    /// Whether clients are served: every raft group with a member here has a leader, on this node or another, and the journal takes writes.
+    /// Whether the node serves clients: every locally hosted raft group has a leader, on any node,
+    /// and the journal accepts writes.
     boolean isReady() {
         return !journal.hasFailed()
                 && groups.hosted().stream().allMatch(group -> group.status().role().hasLeader());

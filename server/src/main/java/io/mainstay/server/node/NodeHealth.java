@@ -23,18 +23,18 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Whether the node is well, and if not why and what to do. Thread-safe.
+/// Evaluates the node's health and lists each problem with advice. Thread-safe.
 ///
-/// @param cluster this node among the others
-/// @param alarm of memory and disk
-/// @param vitals of all nodes
-/// @param callsPaused whether calls to branches and jobs are paused
-/// @param clocks which clocks of the cluster differ, a sentence; empty if none does
-/// @param backupFailure why the last backup that was due is not there, see
+/// @param cluster this node's cluster membership
+/// @param alarm the memory and disk alarm
+/// @param vitals the vitals of all nodes
+/// @param callsPaused whether calls to transaction branches and jobs are paused
+/// @param clocks a message that names the skewed clocks; empty if there are none
+/// @param backupFailure the reason why the last scheduled backup failed, see
 ///     [io.mainstay.server.backup.BackupScheduler#failure]
-/// @param ready whether clients are served
-/// @param notes what is worth a look though the node is well: sentences without their ends
-/// @param certificateExpiry when the certificate ends that clients are shown; `null` without TLS
+/// @param ready whether the node serves clients
+/// @param notes notices that deserve attention even on a healthy node, without final periods
+/// @param certificateExpiry the expiry of the certificate presented to clients; `null` without TLS
 record NodeHealth(
         RaftGroups groups,
         ClusterManager cluster,
@@ -50,7 +50,7 @@ record NodeHealth(
         @Nullable Instant certificateExpiry,
         Clock clock) {
 
-    /// Of the problems that may stand for long and have an alert of their own: see [Problem#code].
+    /// The codes of the problems that can persist and have their own alert. See [Problem#code].
     static final List<String> ALERTED_CODES =
             List.of(
                     "node-away",
@@ -61,12 +61,12 @@ record NodeHealth(
                     "backup-failed",
                     "link-certificate-ends");
 
-    /// A certificate that ends sooner is a problem.
+    /// A certificate that expires within this time is reported as a problem.
     static final Duration CERTIFICATE_WARNING = Duration.ofDays(14);
 
-    /// @param code for programs; it stays
-    /// @param problem what is wrong and why, a sentence
-    /// @param advice what to do, a sentence
+    /// @param code a stable, machine-readable identifier
+    /// @param problem a message that says what is wrong and why
+    /// @param advice a message that says what to do
     record Problem(String code, String problem, String advice) {}
 
     Map<String, Object> report() {
@@ -119,7 +119,7 @@ record NodeHealth(
                 (group.isPermanentlyFenced() ? permanent : recovering).add(group);
             }
         }
-        // Without a journal no raft group serves, and nothing else is to be done.
+        // A failed journal stops every raft group, so advice on single groups would not help.
         if (!journal.hasFailed()) {
             groupsDown(
                     permanent,
@@ -147,7 +147,8 @@ record NodeHealth(
         }
     }
 
-    /// One sentence however many there are: who reads it needs the first to find the cause in the log.
+    /// Builds one message for any number of groups. The first group's name is enough to find the
+    /// cause in the log.
     static String groupsDown(String name, RaftGroup.Role role, int more) {
         return "Raft group %s is out of service (%s)%s: the services and queues in %s accept no changes"
                 .formatted(
@@ -157,7 +158,7 @@ record NodeHealth(
                         more == 0 ? "it" : "them");
     }
 
-    /// Without it a raft group has no leader, even if this member has not noticed yet.
+    /// Without a majority a raft group has no leader, even if this replica has not noticed yet.
     private boolean lacksMajority(List<Integer> voters) {
         long reachable =
                 voters.stream()
@@ -213,7 +214,7 @@ record NodeHealth(
         }
     }
 
-    /// This node's own disk and memory have problems of their own.
+    /// Skips this node's own disk and memory, which are reported as separate problems.
     private void checkImpairedNodes(List<Problem> problems) {
         vitals.impairedNodes()
                 .forEach(
@@ -268,7 +269,7 @@ record NodeHealth(
         }
     }
 
-    /// A problem is a part of a sentence.
+    /// Clients embed a problem in a longer text and add their own punctuation.
     private static String withoutFinalPeriod(String message) {
         return message.endsWith(".") ? message.substring(0, message.length() - 1) : message;
     }
@@ -301,7 +302,7 @@ record NodeHealth(
         }
     }
 
-    /// It renews itself, so it never comes this near to its end while all is well.
+    /// The peer certificate renews automatically, so it is close to expiry only if renewal fails.
     private void checkPeerCertificate(List<Problem> problems) {
         Instant expiry = cluster.certificateExpiry();
         if (expiry != null

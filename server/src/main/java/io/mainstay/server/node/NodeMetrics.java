@@ -29,7 +29,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.DoubleSupplier;
 
-/// The node's metrics. Their number does not grow with services or instances: names of clients are never labels.
+/// The node's Prometheus metrics. Their cardinality does not grow with services or instances,
+/// because names chosen by clients are never labels.
 final class NodeMetrics implements MetricRegistry, AutoCloseable {
 
     private final PrometheusMeterRegistry meters =
@@ -100,7 +101,7 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .register(meters);
     }
 
-    /// What people and alerts ask of the node as a whole.
+    /// Registers the node-level metrics that operators and alerts use.
     void registerNode(NodeHealth health, NodeCore core) {
         Gauge.builder("mainstay.ready", core, c -> c.isReady() ? 1 : 0)
                 .description("Whether the node serves clients")
@@ -149,7 +150,7 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
 
     @Override
     public void counter(Metric metric, DoubleSupplier value) {
-        // The meter itself holds its source weakly.
+        // The meter holds only a weak reference to its source.
         sources.add(value);
         FunctionCounter.builder(metric.name(), value, DoubleSupplier::getAsDouble)
                 .description(orNull(metric.description()))
@@ -194,7 +195,7 @@ final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .register(meters);
     }
 
-    /// All metrics in Prometheus' text format.
+    /// Returns all metrics in the Prometheus text format.
     String scrape() {
         return meters.scrape();
     }

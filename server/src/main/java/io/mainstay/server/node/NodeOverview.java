@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// The figures of the admin API's overview.
+/// Builds the overview response of the admin API.
 final class NodeOverview {
 
     private final String nodeId;
@@ -27,9 +27,9 @@ final class NodeOverview {
     private final Clock clock;
     private final long startedNanos;
 
-    /// @param addresses URL of each head that listens, by its name
+    /// @param addresses the URL of each listener, by name
     /// @param health see [NodeHealth]
-    /// @param liveBytes memory without what the next collection frees, as the history has it
+    /// @param liveBytes the memory in use excluding garbage, as recorded in the history
     NodeOverview(
             String nodeId,
             BuildInfo build,

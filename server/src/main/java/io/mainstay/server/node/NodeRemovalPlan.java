@@ -3,12 +3,12 @@ package io.mainstay.server.node;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What happens if a node is taken out of the cluster for good.
+/// Describes the effects of permanently removing a node from the cluster.
 ///
-/// @param problem why it cannot be, a sentence; empty if it can
-/// @param losesData whether something is on no other node, as far as is known: only who says so may
-///     go on
-/// @param steps what will happen, a sentence each
+/// @param problem the reason why the node cannot be removed; empty if it can
+/// @param losesData whether, as far as is known, some data exists only on this node; the operator
+///     must then accept the loss
+/// @param steps one message per step
 record NodeRemovalPlan(String problem, boolean losesData, List<String> steps) {
 
     static final String DATA_LOSS_WARNING =
@@ -16,7 +16,7 @@ record NodeRemovalPlan(String problem, boolean losesData, List<String> steps) {
 
     private static final int MAX_LISTED = 5;
 
-    /// Of queues that go with a node.
+    /// Describes the queues that are lost with a node.
     static String describeLostQueues(List<String> queues) {
         return "%d queues have their only replica on that node and will be lost: %s%s."
                 .formatted(
@@ -25,8 +25,8 @@ record NodeRemovalPlan(String problem, boolean losesData, List<String> steps) {
                         queues.size() > MAX_LISTED ? " and others" : "");
     }
 
-    /// @param singleReplicaQueues queues that are on this node only
-    /// @param voterCount how many nodes vote in a cluster of so many
+    /// @param singleReplicaQueues the queues that exist only on this node
+    /// @param voterCount returns the number of voters for a cluster size
     static NodeRemovalPlan of(
             ClusterStatusSnapshot now,
             int node,
@@ -45,7 +45,8 @@ record NodeRemovalPlan(String problem, boolean losesData, List<String> steps) {
         long votes = all.stream().filter(group -> group.voters().contains(node)).count();
         boolean hasOnlyReplica =
                 all.stream().anyMatch(group -> group.voters().equals(List.of(node)))
-                        // Those that nobody tells of are where nobody answers.
+                        // If no node reports a data group, the data groups are on the unreachable
+                        // node.
                         || !now.reports().containsKey(node)
                                 && all.stream().noneMatch(RaftGroupReport::isDataGroup);
         int remaining = now.names().size() - 1;

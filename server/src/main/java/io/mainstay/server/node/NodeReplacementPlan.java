@@ -8,18 +8,18 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// What happens if another node takes the place of one.
+/// Describes the effects of replacing a node with another one.
 ///
-/// @param problem why it cannot be, a sentence; empty if it can
-/// @param needsNewMachine whether a new machine must join for it
-/// @param losesData whether something is on that node only: it stays until that is gone, or
-///     somebody says that it may be lost
-/// @param minRemainingNodes how many nodes must stay before it goes
-/// @param steps what will happen, a sentence each
+/// @param problem the reason why the node cannot be replaced; empty if it can
+/// @param needsNewMachine whether a new machine must join first
+/// @param losesData whether some data exists only on that node; the node stays until that data is
+///     deleted or the operator accepts the loss
+/// @param minRemainingNodes the number of other nodes that must exist before the node is removed
+/// @param steps one message per step
 record NodeReplacementPlan(
         String problem, boolean needsNewMachine, boolean losesData, int minRemainingNodes, List<String> steps) {
 
-    /// @param singleReplicaQueues queues that are on this node only
+    /// @param singleReplicaQueues the queues that exist only on this node
     static NodeReplacementPlan of(
             ClusterStatusSnapshot now, Collection<ClusterMember> members, int node, List<String> singleReplicaQueues) {
         String name = now.name(node);
@@ -72,14 +72,14 @@ record NodeReplacementPlan(
         return new NodeReplacementPlan("", needsNewMachine, !singleReplicaQueues.isEmpty(), minRemainingNodes, steps);
     }
 
-    /// Raft groups in which the node has a vote.
+    /// Returns the number of raft groups in which the node is a voter.
     static long voterGroupCount(ClusterStatusSnapshot now, int node) {
         return now.groups().values().stream()
                 .filter(group -> group.voters().contains(node))
                 .count();
     }
 
-    /// Nodes that have no copies yet.
+    /// Names the nodes that have no data replicas yet.
     private static String describeSpares(ClusterStatusSnapshot now, int node) {
         String spares =
                 now.names().keySet().stream()

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What a node answers when it is asked how its part of the cluster is.
+/// A node's response to a cluster status request.
 ///
-/// @param wallMs its clock, in Unix milliseconds
-/// @param writtenBytes of entries of each raft group since the node started, by the group's id;
-///     empty from a node of an earlier release
-/// @param capacity what it has for copies of queues
+/// @param wallMs the node's clock, in Unix milliseconds
+/// @param writtenBytes the entry bytes written since the node started, by raft group id; empty from
+///     a node of an earlier release
+/// @param capacity the node's capacity for data replicas
 record NodeReport(
         List<RaftGroupReport> groups, long wallMs, Map<Integer, Long> writtenBytes, NodeCapacity capacity) {
 
@@ -47,10 +47,11 @@ record NodeReport(
         return new NodeReport(groups, wallMs, bytes, in.hasMore() ? NodeCapacity.read(in) : NodeCapacity.UNKNOWN);
     }
 
-    /// How far its clock is ahead, if the answer was made halfway.
+    /// Estimates how far the node's clock is ahead, assuming that it responded halfway through the
+    /// round trip.
     ///
-    /// @param requestMs when it was asked, and `responseMs` when the answer came, by the clock of
-    ///     who asked
+    /// @param requestMs when the request was sent, by the caller's clock
+    /// @param responseMs when the response arrived, by the caller's clock
     long clockOffsetMs(long requestMs, long responseMs) {
         return wallMs == 0 ? 0 : wallMs - (requestMs + responseMs) / 2;
     }

@@ -2,7 +2,7 @@ package io.mainstay.server.node;
 
 import java.io.IOException;
 
-/// A node that could not start; the message says what to do.
+/// Thrown if a node cannot start. The message says what to do.
 public final class NodeStartException extends IOException {
     private static final long serialVersionUID = 1L;
 

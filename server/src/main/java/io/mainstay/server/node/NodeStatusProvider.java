@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// What heads may tell of the node.
+/// Provides the node's status to the heads.
 ///
-/// @param diskLimitBytes below it writes are refused
+/// @param diskLimitBytes the free disk space below which writes are rejected
 record NodeStatusProvider(
         NodeCore core,
         NodeOverview nodeOverview,

@@ -13,7 +13,8 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.List;
 
-/// What the JVM and Linux tell of this process. What another system does not tell is -1. Thread-safe.
+/// Reads process statistics from the JVM and Linux. A value that the system does not provide is -1.
+/// Thread-safe.
 final class ProcessProbe {
 
     private final Journal journal;
@@ -63,7 +64,7 @@ final class ProcessProbe {
                         Math.max(0, LinuxProcess.residentBytes())));
     }
 
-    /// What was allocated and is in the heap no more.
+    /// Returns the bytes that were allocated and are no longer in the heap.
     private static long collectedBytes(MemoryUsage heap) {
         return ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads
                 ? Math.max(0, threads.getTotalThreadAllocatedBytes() - heap.getUsed())

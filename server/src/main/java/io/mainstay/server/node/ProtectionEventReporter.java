@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Tells in sentences that evictions are held, and that they go on. A loss is two of them, whatever number of services it hits: in between one a minute says what
-/// has come to it. One thread only, no clock.
+/// Reports history events when registry self-preservation suspends and resumes evictions. An
+/// incident produces two events, however many services it affects. In between, at most one event
+/// per minute lists newly affected services. Confined to one thread; the caller supplies the time.
 final class ProtectionEventReporter {
 
     private static final long REPORT_INTERVAL_MS = 60_000;
@@ -18,7 +19,7 @@ final class ProtectionEventReporter {
 
     private final Consumer<String> sink;
 
-    /// Held since the beginning, in this order.
+    /// The scopes suspended since the incident began, in order.
     private final Set<String> suspended = new LinkedHashSet<>();
 
     private final List<String> unreported = new ArrayList<>();
@@ -30,9 +31,9 @@ final class ProtectionEventReporter {
         this.sink = sink;
     }
 
-    /// To be called each second.
+    /// Must be called every second.
     ///
-    /// @param current what is held at present, with a sentence that says why: the widest rule first
+    /// @param current the currently suspended scopes, each with its explanation, the broadest first
     void tick(long nowMs, Map<String, String> current) {
         boolean isNewIncident = suspended.isEmpty();
         if (isNewIncident && current.isEmpty()) {
@@ -50,8 +51,8 @@ final class ProtectionEventReporter {
             unreported.clear();
             reported = false;
         } else if (!reported && !isNewIncident) {
-            // What falls silent at once is noticed within a second: then the widest rule is the one
-            // to tell.
+            // Instances that fail together are all detected within a second, so by now the broadest
+            // rule is the one to report.
             suspended.clear();
             suspended.addAll(current.keySet());
             report(nowMs, current.values().iterator().next());

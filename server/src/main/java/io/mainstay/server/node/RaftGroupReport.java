@@ -9,15 +9,15 @@ import io.mainstay.kernel.group.RaftGroups;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What one node knows of one raft group.
+/// One node's view of one raft group.
 ///
-/// @param leader id of the leading node, -1 if it knows none
-/// @param applied the last offset that it shows
-/// @param end the end of its log
+/// @param leader the leader's node id; -1 if unknown
+/// @param applied the last applied offset
+/// @param end the log end offset
 record RaftGroupReport(
         int id, String name, int term, int leader, List<Integer> voters, long applied, long end) {
 
-    /// Of all groups that others may have, too.
+    /// Reports all hosted groups that can have replicas on other nodes.
     static List<RaftGroupReport> of(RaftGroups groups) {
         return groups.hosted().stream()
                 .filter(group -> !group.info().kind().isNodeLocal())

@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Tells in sentences which instances came, went or are no longer UP. While little happens each look tells what is new; while much happens one sentence a minute sums
-/// it up, so a day's sentences have a bound. One thread only.
+/// Reports history events for instances that were added, were removed or are no longer UP. When
+/// changes are rare, each tick reports them. Otherwise a token bucket allows one summary per
+/// minute, which bounds the events per day. Confined to one thread.
 final class RegistryEventReporter {
 
-    /// Sentences that may come at once, and how many looks bring one more.
+    /// The token bucket: the burst size in events, and the number of ticks that earn one more
+    /// event.
     private static final int BURST = 20;
 
     private static final int TICKS_PER_EVENT = 12;
@@ -41,7 +43,7 @@ final class RegistryEventReporter {
         private int down;
     }
 
-    /// What is registered already is no news.
+    /// Does not report instances that are already registered.
     RegistryEventReporter(ServiceRegistry registry, LostServiceTracker lostServices, Consumer<String> sink) {
         this.registry = registry;
         this.lostServices = lostServices;
@@ -51,7 +53,7 @@ final class RegistryEventReporter {
         }
     }
 
-    /// To be called at equal steps.
+    /// Must be called at a fixed interval.
     void tick() {
         TreeSet<String> namespaces = new TreeSet<>(registry.namespaces());
         namespaces.addAll(lastSequences.keySet());
@@ -138,7 +140,8 @@ final class RegistryEventReporter {
                 .toString();
     }
 
-    /// A service for people, who mostly have one namespace.
+    /// Formats a service name for display. Omits the default namespace, which is the only one for
+    /// most users.
     static String displayName(String namespace, String service) {
         return namespace.equals("default")
                 ? truncate(service)

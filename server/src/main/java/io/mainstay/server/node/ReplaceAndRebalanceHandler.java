@@ -16,15 +16,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
-/// What moves between the nodes of the cluster because people ask for it. See
-/// [io.mainstay.head.base.ClusterAdmin] for the answers.
+/// Handles operator requests to replace a node and to rebalance leaders. See
+/// [io.mainstay.head.base.ClusterAdmin] for the responses.
 final class ReplaceAndRebalanceHandler {
 
     private final ClusterManager cluster;
     private final ClusterStatusCollector collector;
     private final IntFunction<List<String>> singleReplicaQueues;
 
-    /// @param singleReplicaQueues queues that are on a node only, by names
+    /// @param singleReplicaQueues returns the names of the queues whose only replica is on a given
+    ///     node
     ReplaceAndRebalanceHandler(ClusterManager cluster, ClusterStatusCollector collector, IntFunction<List<String>> singleReplicaQueues) {
         this.cluster = cluster;
         this.collector = collector;
@@ -83,9 +84,9 @@ final class ReplaceAndRebalanceHandler {
                         });
     }
 
-    /// @param sampleTime how long the nodes are watched for what each raft group has to do
-    /// @param roundRobin forgets what was asked for before: each node leads as many groups as the
-    ///     next one
+    /// @param sampleTime how long the load of each raft group is measured
+    /// @param roundRobin clears earlier assignments, so that all nodes lead the same number of
+    ///     groups
     CompletionStage<Map<String, Object>> rebalance(
             Duration sampleTime, boolean roundRobin, boolean dryRun) {
         if (cluster.members().byNode().size() < 2) {
@@ -121,7 +122,8 @@ final class ReplaceAndRebalanceHandler {
                 : assignLeaders(balance.leaders()).thenApply(done -> fields);
     }
 
-    /// @param leaders by raft group; who is not named leads what is its turn
+    /// @param leaders the preferred leader by raft group; groups that are not listed are assigned
+    ///     round-robin
     private CompletableFuture<Void> assignLeaders(Map<Integer, Integer> leaders) {
         Map<Integer, Set<Integer>> byNode = new TreeMap<>();
         leaders.forEach(

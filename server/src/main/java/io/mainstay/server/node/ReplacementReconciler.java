@@ -16,8 +16,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/// Brings replacements to their end: who was replaced is taken out when nothing needs it any more.
-/// Who votes is [VoterPlan]'s, who has copies of queues that of [LocalReplicaManager]. One thread.
+/// Completes node replacements: removes a replaced node once nothing depends on it. [VoterPlan]
+/// chooses the voters, and [LocalReplicaManager] decides whether this node hosts data replicas.
+/// Confined to one thread.
 final class ReplacementReconciler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplacementReconciler.class);
@@ -30,7 +31,7 @@ final class ReplacementReconciler {
     private final IntFunction<List<String>> singleReplicaQueues;
     private final LocalReplicaManager localReplicas;
 
-    /// @param singleReplicaQueues queues that are on a node only
+    /// @param singleReplicaQueues returns the queues whose only replica is on a given node
     ReplacementReconciler(
             ClusterManager cluster,
             RaftGroups groups,
@@ -44,7 +45,8 @@ final class ReplacementReconciler {
         this.localReplicas = localReplicas;
     }
 
-    /// Whether all nodes run a release that gives and takes copies of queues, and none goes back to one before.
+    /// Whether all nodes run a release that can move data replicas, and none can be downgraded to
+    /// an earlier one.
     static boolean supportsReplicaMoves(Placement placement) {
         return placement.level() >= FormatLevel.AUTHORITIES;
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/// Copies of queues that go from one node to another because people ask for it. See
-/// [io.mainstay.head.base.ClusterAdmin] for the answers.
+/// Handles operator requests to move data replicas from one node to another. See
+/// [io.mainstay.head.base.ClusterAdmin] for the responses.
 final class ReplicaMoveHandler {
 
     private final ClusterManager cluster;
@@ -87,7 +87,8 @@ final class ReplicaMoveHandler {
                                                 : plan.problem());
                             }
                             ReplicaMovePlan.Move move = plan.moves().getFirst();
-                            // In this order: if the second fails another node takes them.
+                            // The order matters: if the second step fails, another node acquires
+                            // the replicas.
                             return cluster.setReplicaPreference(move.from(), ClusterMember.ReplicaPreference.ELSEWHERE)
                                     .thenCompose(
                                             source ->
@@ -96,7 +97,8 @@ final class ReplicaMoveHandler {
                         });
     }
 
-    /// The copies stay where they are, and who began to take them gives them up.
+    /// Cancels a move: the replicas stay on the source, and the target releases what it has
+    /// acquired.
     CompletionStage<Map<String, Object>> cancel(String from) {
         return collector.collect()
                 .thenCompose(

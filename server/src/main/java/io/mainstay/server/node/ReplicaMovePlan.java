@@ -14,17 +14,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Whose copies of queues go to which node: all that one has, since topics, transactions, jobs and
-/// backups need them together. One node after the other.
+/// Plans moves of data replicas between nodes. A node's data replicas always move together, because
+/// topics, transactions, jobs and backups need them on one node. Moves run one at a time.
 ///
-/// @param problem why it cannot be, a sentence; empty if it can
-/// @param moves empty: the copies lie well
+/// @param problem the reason why no move is possible; empty if it is possible
+/// @param moves empty if the replicas are already well placed
 record ReplicaMovePlan(String problem, List<Move> moves) {
 
-    /// @param reason one node is better than the other, half a sentence
+    /// @param reason why the target is better than the source, as a message fragment
     record Move(int from, int to, String reason) {
 
-        /// What will happen, a sentence each.
+        /// Describes the move, one message per step.
         List<String> steps(ClusterStatusSnapshot now) {
             String source = now.name(from);
             String target = now.name(to);
@@ -37,16 +37,16 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
         }
     }
 
-    /// A node must have so many times the free bytes of another one to be worth the way.
+    /// A target must have this many times the source's free disk space to justify a move.
     private static final int FREE_DISK_FACTOR = 2;
 
-    /// A machine below that has time for its copies.
+    /// A machine below this load is not considered busy.
     private static final int BUSY_PERCENT = 80;
 
-    /// Beside what copies take now.
+    /// The headroom that a target needs, as a multiple of the current size of the replicas.
     private static final double GROWTH_FACTOR = 1.2;
 
-    /// By free disk and load. A node gives and takes once at most.
+    /// Plans moves by free disk space and load. Each node is a source or a target at most once.
     static ReplicaMovePlan best(ClusterStatusSnapshot now, Collection<ClusterMember> members) {
         String problem = problem(now, members);
         if (!problem.isEmpty()) {
@@ -133,7 +133,7 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
                 && target.freeBytes() >= GROWTH_FACTOR * source.journalBytes();
     }
 
-    /// How many zones more have copies after a move.
+    /// Returns the change in the number of zones with replicas that a move causes.
     private static int countZones(Collection<ClusterMember> members, Set<Integer> hosts, int from, int to) {
         Set<Integer> afterMove = new HashSet<>(hosts);
         afterMove.remove(from);
@@ -150,7 +150,7 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
                         .count();
     }
 
-    /// What people ask for by name, if it can be.
+    /// Validates and plans the move that the operator requested.
     static ReplicaMovePlan of(ClusterStatusSnapshot now, Collection<ClusterMember> members, int from, int to) {
         String problem = problem(now, members);
         if (!problem.isEmpty()) {
@@ -186,7 +186,7 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
         return new ReplicaMovePlan(reason, List.of());
     }
 
-    /// Copies move while all of them are whole, and one node's at a time.
+    /// Allows a move only while all replicas are in sync, and only one move at a time.
     private static String problem(ClusterStatusSnapshot now, Collection<ClusterMember> members) {
         for (ClusterMember member : members) {
             if (member.isLeaving()) {

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.Comparator;
 
-/// Copies of queues that are on their way from one node to another, since people asked for it.
+/// The progress of an operator-requested move of data replicas from one node to another.
 ///
-/// @param from has them until all are elsewhere
-/// @param to 0: no node gets them yet
+/// @param from the source, which keeps its replicas until the other nodes have them all
+/// @param to the target; 0 if there is none yet
 record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
 
-    /// @return null: none are on their way
+    /// @return null if no move is in progress
     static @Nullable ReplicaMoveProgress of(ClusterStatusSnapshot now, Collection<ClusterMember> members) {
         return members.stream()
                 .filter(member -> isSource(now, member))
@@ -24,12 +24,13 @@ record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
                 .orElse(null);
     }
 
-    /// Whether others are about to take a node's copies over.
+    /// Whether the node's replicas are being moved to other nodes.
     private static boolean isSource(ClusterStatusSnapshot now, ClusterMember member) {
         return member.replicaPreference() == ClusterMember.ReplicaPreference.ELSEWHERE && now.hasDataReplicas(member.node());
     }
 
-    /// Who lacks something: those that were wanted once keep that word.
+    /// Finds the node that still lacks replicas. The `WANTED` flag alone is not enough, because the
+    /// targets of earlier moves keep it.
     private static int findTarget(ClusterStatusSnapshot now, Collection<ClusterMember> members) {
         DataReplicaPlacement placement = new DataReplicaPlacement(now);
         return members.stream()
@@ -47,7 +48,7 @@ record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
                 .orElse(0);
     }
 
-    /// Whether the others have everything, so that nothing can be taken back.
+    /// Whether the other nodes have all the data, so that the move can no longer be cancelled.
     boolean isTransferComplete() {
         DataReplicaPlacement placement = new DataReplicaPlacement(snapshot);
         return snapshot.names().keySet().stream()
@@ -56,7 +57,7 @@ record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
                 >= VoterPlan.REPLICAS;
     }
 
-    /// How far they are, and what people can do if it does not go on.
+    /// Describes the progress, and what the operator can do if the move is stalled.
     String describe() {
         String source = snapshot.name(from);
         if (isTransferComplete()) {

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
-/// Holds publishers back while the disk is below its watermark, where the journal would refuse their messages, or memory above its own. Thread-safe.
+/// Blocks publishers while free disk space is below its watermark, where the journal would reject
+/// their messages, or while memory use is above its watermark. Thread-safe.
 final class ResourceAlarm implements PublishAlarm, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResourceAlarm.class);
@@ -26,8 +27,9 @@ final class ResourceAlarm implements PublishAlarm, AutoCloseable {
     private volatile boolean memoryLow;
     private volatile boolean quorumDiskLow;
 
-    /// @param diskFull asked ten times a second
-    /// @param quorumDiskFull whether the disks of most replicas are low, so that writes are rejected
+    /// @param diskFull polled ten times per second
+    /// @param quorumDiskFull whether a majority of replicas is low on disk, so that writes are
+    ///     rejected
     ResourceAlarm(
             BooleanSupplier diskFull,
             BooleanSupplier quorumDiskFull,
@@ -73,7 +75,7 @@ final class ResourceAlarm implements PublishAlarm, AutoCloseable {
         return diskLow || quorumDiskLow || memoryLow;
     }
 
-    /// RabbitMQ's words.
+    /// Uses RabbitMQ's wording.
     @Override
     public String reason() {
         if ((diskLow || quorumDiskLow) && memoryLow) {

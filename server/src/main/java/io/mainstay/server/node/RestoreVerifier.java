@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Opens a data directory as a start does, with no port, and ends again: what was restored is proven by what will use it.
+/// Verifies a restored data directory with a trial start: opens it with the normal startup code,
+/// without any port, and closes it again.
 public final class RestoreVerifier {
 
     private RestoreVerifier() {}
 
-    /// @param cluster the new id
+    /// @param cluster the new cluster id
     public record Contents(
             String cluster,
             int services,
@@ -34,7 +35,7 @@ public final class RestoreVerifier {
     private static final int MAX_POLLS = 70;
     private static final long POLL_INTERVAL_MS = 100;
 
-    /// The others are members of the cluster that was, and none of this one.
+    /// Removes the other members of the original cluster, which do not belong to the new one.
     private static void removeOldMembers(NodeCore core) throws IOException {
         if (core.cluster().members().byNode().size() > 1) {
             core.cluster().onStarted(Map.of());
@@ -43,7 +44,8 @@ public final class RestoreVerifier {
         }
     }
 
-    /// Whoever leads queues of several nodes first waits for what the others say of them: only then there are figures.
+    /// The leader of a replicated queue first waits for the other nodes' reports, and has no stats
+    /// until then.
     private static void awaitQueues(MessagingTotals totals) throws IOException {
         for (int attempt = 0; attempt < MAX_POLLS && hasNoMessageCounts(totals.compute()); attempt++) {
             try {
@@ -59,7 +61,7 @@ public final class RestoreVerifier {
         return now.queues() > 0 && now.ready() == 0;
     }
 
-    /// @throws IOException with a sentence for people if a node would not start on it
+    /// @throws IOException with a user-facing message if a node could not start on the directory
     public static Contents verify(NodeConfig config) throws IOException {
         try (NodeCore core = NodeCore.open(config)) {
             SnapshotLoadPolicy.requireLoaded(core.groups());

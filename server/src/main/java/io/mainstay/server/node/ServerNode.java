@@ -45,7 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/// One running node: its [NodeCore], then its heads, ended in the reverse order.
+/// A running node: starts its [NodeCore] and then its heads, and stops them in reverse order.
 public final class ServerNode implements StartedNode {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
@@ -60,9 +60,9 @@ public final class ServerNode implements StartedNode {
 
     private ServerNode() {}
 
-    /// Starts a node; returns when its clients are served.
+    /// Starts a node and returns when it serves clients.
     ///
-    /// @throws IOException with a sentence for people; everything that was started is ended again
+    /// @throws IOException with a user-facing message, after stopping everything that was started
     public static ServerNode start(NodeConfig config) throws IOException {
         ServerNode node = new ServerNode();
         try (StartupProgressLogger progress = new StartupProgressLogger()) {
@@ -97,7 +97,7 @@ public final class ServerNode implements StartedNode {
         }
     }
 
-    /// Ended last: what the others do is told until then.
+    /// Tracing is closed last, so that the other components are traced until they stop.
     private @Nullable NodeTracing startTracing(NodeConfig config) {
         NodeConfig.Traces traces = config.traces();
         if (traces == null) {
@@ -247,7 +247,7 @@ public final class ServerNode implements StartedNode {
         return vitals;
     }
 
-    /// What people and other nodes ask of the cluster, and what it does by itself then.
+    /// Sets up the cluster operations of the admin API, and the reconciler that carries them out.
     private void startController(NodeConfig config, NodeCore core, ClusterStatusCollector collector) {
         NodeServices services = core.services();
         PlacementMachine placement = services.get(PlacementMachine.class);
@@ -281,7 +281,8 @@ public final class ServerNode implements StartedNode {
                         .every("mainstay-replacements", ReplacementReconciler.TICK_INTERVAL, replacements::tick));
     }
 
-    /// Why the last one is missing, if the node is to make them by itself.
+    /// Starts scheduled backups if they are configured. Returns a supplier of the last failure
+    /// reason.
     private Supplier<String> startBackupScheduler(NodeConfig config, NodeCore core, NodeBackupWriter backupWriter) {
         Optional<BackupScheduler.Plan> plan = BackupScheduler.Plan.of(config.values());
         if (plan.isEmpty()) {
@@ -338,7 +339,8 @@ public final class ServerNode implements StartedNode {
         return restartRequested;
     }
 
-    /// Ends in order: heads first, so that no client is told anything that the journal does not hold. Idempotent.
+    /// Stops the heads first, so that no client gets a response that the journal does not back.
+    /// Idempotent.
     @Override
     public void close() {
         parts.close();

@@ -6,14 +6,14 @@ import io.mainstay.messaging.api.TopologyView;
 
 import java.util.List;
 
-/// Durable queues that lie on one node only, since somebody wanted it so.
+/// Finds the durable queues that were declared with a single replica.
 final class SingleReplicaQueues {
 
     private SingleReplicaQueues() {}
 
-    /// Their names, in the order of their virtual hosts.
+    /// Returns the names of those on a node, ordered by virtual host.
     ///
-    /// @param node its raft id
+    /// @param node the node's raft id
     static List<String> namesOn(TopologyView view, int node) {
         int group = GroupKind.SINGLE.id(node);
         return view.vhosts().stream()

@@ -15,7 +15,8 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Says what a start waits for, so that no node is silent for longer than ten seconds while it starts. One thread names the steps, another one tells.
+/// Logs the current startup step, so that a starting node is never silent for more than ten
+/// seconds. The starting thread sets the step, and a background thread logs it.
 final class StartupProgressLogger implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartupProgressLogger.class);
@@ -28,25 +29,25 @@ final class StartupProgressLogger implements AutoCloseable {
     private final Threads.Handle task;
     private volatile Supplier<String> step = () -> "initializing";
 
-    /// Watches until it is closed.
+    /// Logs until it is closed.
     StartupProgressLogger() {
         this(LOG_INTERVAL, LOG::info);
     }
 
-    /// @param log takes each sentence
+    /// @param log receives each message
     StartupProgressLogger(Duration interval, Consumer<String> log) {
         this.log = log;
         this.task = new SystemThreads().every("mainstay-start", interval, this::logProgress);
     }
 
-    /// What the start does from here on: "reads the journal".
+    /// Sets the current step, for example "reading the journal".
     void step(String description) {
         step = () -> description;
     }
 
-    /// The same where it changes meanwhile.
+    /// Sets a step whose description changes over time.
     ///
-    /// @param description asked by another thread
+    /// @param description called on the background thread
     void step(Supplier<String> description) {
         step = description;
     }
@@ -58,7 +59,8 @@ final class StartupProgressLogger implements AutoCloseable {
                         .formatted(seconds, step.get(), describeOverload()));
     }
 
-    /// Why everything may take so long; empty if the machine has little to do.
+    /// Returns the load average if it may explain a slow start; empty if the machine is not
+    /// overloaded.
     private static String describeOverload() {
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         int processors = system.getAvailableProcessors();

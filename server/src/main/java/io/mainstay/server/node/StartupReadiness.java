@@ -8,16 +8,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Whether the raft groups of a node that starts are served, and what is missing.
+/// Waits until the raft groups of a starting node are in service, and describes what is missing.
 record StartupReadiness(RaftGroups groups, ClusterManager cluster) {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /// Waits for the other nodes of its cluster as long as it takes, since a start anew would not
-    /// find more of them; and for its own raft groups as long as they get on.
+    /// Waits for the other nodes indefinitely, because a restart would not find more of them. Waits
+    /// for the local raft groups as long as they make progress.
     ///
-    /// @param stallTimeout without any progress of theirs for so long it gives up
-    /// @return false if it gave up, or if a raft group needs a later release
+    /// @param stallTimeout the longest time without progress
+    /// @return false after the timeout, or if a raft group needs a later release
     boolean await(Duration stallTimeout) throws InterruptedException {
         long before = -1;
         for (int stalledSeconds = 0; !groups.awaitReady(POLL_INTERVAL); stalledSeconds++) {
@@ -33,7 +33,7 @@ record StartupReadiness(RaftGroups groups, ClusterManager cluster) {
         return true;
     }
 
-    /// Grows with each entry that comes or is applied.
+    /// Returns a number that grows with each appended or applied entry.
     private long progress() {
         return groups.hosted().stream()
                 .map(RaftGroup::status)
@@ -41,7 +41,7 @@ record StartupReadiness(RaftGroups groups, ClusterManager cluster) {
                 .sum();
     }
 
-    /// Behind "the node", in words.
+    /// Describes the current wait, as a step for [StartupProgressLogger].
     String describeWait() {
         String unreachable = cluster.describeUnreachable();
         if (!unreachable.isEmpty()) {

@@ -5,10 +5,11 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/// Ends a start when the node hears that it was taken out of its cluster: whatever the start waits for then will not come, and its own complaint would hide the cause.
+/// Aborts startup when the node learns that it was removed from its cluster. Startup would
+/// otherwise wait in vain, and its own error would hide the cause.
 final class StartupRemovalGuard {
 
-    /// A part of a start that waits for other nodes.
+    /// A part of startup that waits for other nodes.
     interface StartupStep<T> {
         T run() throws IOException, InterruptedException;
     }
@@ -17,10 +18,10 @@ final class StartupRemovalGuard {
 
     private StartupRemovalGuard() {}
 
-    /// Takes the steps on this thread, which is interrupted if `removed` completes meanwhile.
+    /// Runs the step on this thread, and interrupts the thread if `removed` completes meanwhile.
     ///
-    /// @param removed completes with a sentence for people
-    /// @throws NodeStartException with that sentence, whatever came of the steps
+    /// @param removed completes with a user-facing message
+    /// @throws NodeStartException with that message, regardless of the step's result
     static <T> T runGuarded(CompletableFuture<String> removed, StartupStep<T> step)
             throws IOException, InterruptedException {
         StartupRemovalGuard guard = new StartupRemovalGuard();
@@ -45,7 +46,7 @@ final class StartupRemovalGuard {
     private synchronized void finish(CompletableFuture<String> removed) throws NodeStartException {
         startupThread = null;
         if (removed.isDone()) {
-            // What was opened is closed next, which an interrupted thread would do badly.
+            // Clear the interrupt flag, which would disrupt the closing of the opened resources.
             Thread.interrupted();
             throw new NodeStartException(removed.join());
         }

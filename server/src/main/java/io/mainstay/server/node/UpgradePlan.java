@@ -8,11 +8,12 @@ import io.mainstay.kernel.group.FormatLevel;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Whether an upgrade of all nodes can come to its end.
+/// Decides whether a rolling upgrade can be finalized by raising the format level.
 ///
-/// @param from the format level that is written
-/// @param to the one that would be
-/// @param problem why it cannot be raised, a sentence; empty if it can, or need not
+/// @param from the current format level
+/// @param to the target format level
+/// @param problem the reason why the level cannot be raised; empty if it can, or if it is already
+///     the newest
 record UpgradePlan(int from, int to, String problem) {
 
     static UpgradePlan of(Placement placement, ClusterMembers members) {

@@ -1,5 +1,5 @@
-/// Puts a node together: platform, journal, raft groups, domains, heads, in this order, and ends
-/// them in the reverse. Start with [io.mainstay.server.node.ServerNode].
+/// Assembles a node: starts the platform, journal, raft groups, domains and heads in this order,
+/// and stops them in reverse. Start with [ServerNode].
 @NullMarked
 package io.mainstay.server.node;
 

@@ -11,7 +11,8 @@ import java.util.Collection;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
-/// The exporter, watched: counts what the collector takes and what it does not, and says once that it does not take spans and once that it does again.
+/// Wraps the exporter to count sent and lost spans. Logs once when exports start failing, and once
+/// when they recover.
 final class CountingSpanExporter implements SpanExporter {
 
     private static final Logger LOG = LoggerFactory.getLogger(CountingSpanExporter.class);

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Set;
 
-/// Spans of HTTP requests to any head, by OpenTelemetry's conventions for HTTP. Vert.x tells its metrics of each request's begin, route and end, which is what a span needs;
-/// its interface for tracers does not tell the route.
+/// Creates spans for the HTTP requests of all heads, following the OpenTelemetry HTTP conventions.
+/// Uses the Vert.x metrics SPI, which reports each request's start, route and end. The Vert.x
+/// tracer SPI does not report the route.
 final class HttpRequestTracer implements VertxMetricsFactory, VertxMetrics {
 
     private static final AttributeKey<String> METHOD =
@@ -36,7 +37,7 @@ final class HttpRequestTracer implements VertxMetricsFactory, VertxMetrics {
     private static final AttributeKey<String> PEER = AttributeKey.stringKey("network.peer.address");
     private static final AttributeKey<Long> PEER_PORT = AttributeKey.longKey("network.peer.port");
 
-    /// Others become `_OTHER`, so that strangers do not make names of spans.
+    /// Other methods become `_OTHER`, so that untrusted clients cannot choose span names.
     private static final Set<String> KNOWN_METHODS =
             Set.of("GET", "HEAD", "POST", "PUT", "DELETE", "OPTIONS", "PATCH", "TRACE", "CONNECT");
 
@@ -57,7 +58,7 @@ final class HttpRequestTracer implements VertxMetricsFactory, VertxMetrics {
         return new Listener(sampler);
     }
 
-    /// One listener's requests.
+    /// Traces the requests of one HTTP listener.
     private record Listener(SpanSampler sampler)
             implements HttpServerMetrics<@Nullable RequestSpan, Void> {
 
@@ -87,7 +88,7 @@ final class HttpRequestTracer implements VertxMetricsFactory, VertxMetrics {
             return uri != null && uri.startsWith("https:") ? "https" : "http";
         }
 
-        /// Without the query, which may hold what nobody should keep.
+        /// Strips the query, which may contain sensitive data.
         private static String path(String uri) {
             int end = uri.indexOf('?');
             return end < 0 ? uri : uri.substring(0, end);

@@ -24,8 +24,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Spans of messages, named by OpenTelemetry's conventions for messaging. They say nothing of brokers: here the node is who receives a publish (kind CONSUMER) and
-/// sends a delivery (kind PRODUCER), as other brokers that trace themselves have it.
+/// Creates spans for messages, named by the OpenTelemetry messaging conventions. The conventions do
+/// not cover brokers. Like other brokers that trace themselves, the node acts as the receiver of a
+/// publish (kind CONSUMER) and as the sender of a delivery (kind PRODUCER).
 final class MessageTracer implements MessageSpanFactory {
 
     private static final AttributeKey<String> SYSTEM = AttributeKey.stringKey("messaging.system");
@@ -163,7 +164,8 @@ final class MessageTracer implements MessageSpanFactory {
         return span == null ? null : new OtelMessageSpan(span, deadLetterExchange);
     }
 
-    /// As the conventions name RabbitMQ's destinations: what is not empty, joined by colons; a queue that is called as the routing key is not named twice.
+    /// Builds the name as the conventions do for RabbitMQ: the non-empty parts joined by colons.
+    /// Omits the queue if its name equals the routing key.
     static String destination(String exchange, String key, String queue) {
         List<String> parts =
                 Stream.of(exchange, key, queue.equals(key) ? "" : queue)
@@ -172,7 +174,7 @@ final class MessageTracer implements MessageSpanFactory {
         return parts.isEmpty() ? "amq.default" : parts.stream().collect(Collectors.joining(":"));
     }
 
-    /// Reads the headers of a message where they stand.
+    /// Reads a message's headers in place.
     enum HeaderGetter implements TextMapGetter<ByteBuffer> {
         GETTER;
 

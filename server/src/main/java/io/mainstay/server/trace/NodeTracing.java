@@ -17,11 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/// Traces of the node, sent to a collector by OTLP over HTTP.
+/// Exports the node's traces to a collector by OTLP over HTTP.
 ///
-/// What is sampled is decided where a message or a request comes in ([SpanSampler]); spans that
-/// ended wait in a queue for a thread of their own, which sends them. Nothing else ever waits for
-/// the collector: where it is slow or gone, spans are lost and counted.
+/// [SpanSampler] makes the sampling decision when a message or request arrives. Finished spans wait
+/// in a queue for a dedicated export thread. No other thread ever waits for the collector: if it is
+/// slow or down, spans are dropped and counted.
 public final class NodeTracing implements AutoCloseable {
 
     private static final String NAME = "io.mainstay";
@@ -30,13 +30,13 @@ public final class NodeTracing implements AutoCloseable {
     private static final Duration RETRY_BACKOFF = Duration.ofMillis(500);
     private static final int BATCH_SPANS = 512;
 
-    /// A stranger's text in an attribute.
+    /// Limits attribute values, which may come from untrusted clients.
     private static final int MAX_ATTRIBUTE_LENGTH = 1_024;
 
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
-    /// The exporter tells of each failure by itself; [CountingSpanExporter] tells once. Held here,
-    /// as the JDK forgets levels of loggers that nobody holds.
+    /// The OTLP exporter logs every failure, whereas [CountingSpanExporter] logs once. The field
+    /// keeps a strong reference, because the JDK forgets the level of an unreferenced logger.
     private static final Logger EXPORTERS_LOG = Logger.getLogger("io.opentelemetry.exporter");
 
     static {
@@ -53,11 +53,11 @@ public final class NodeTracing implements AutoCloseable {
         this.exporter = exporter;
     }
 
-    /// Does not talk to the collector before there is a span.
+    /// Starts tracing. Does not contact the collector before the first span.
     ///
-    /// @param endpoint where the collector takes traces: a URL with http or https; without a path, `/v1/traces` is its path
-    /// @param ratio share of messages and requests without a `traceparent` that are traced, 0 to 1
-    /// @param maxSpans that are open or wait for the collector
+    /// @param endpoint the collector's http or https URL; the default path is `/v1/traces`
+    /// @param ratio the sampling ratio for messages and requests without a `traceparent`, 0 to 1
+    /// @param maxSpans the limit of spans that are open or waiting for export
     /// @param node the node's name
     public static NodeTracing start(
             String endpoint, double ratio, int maxSpans, String node, String version) {
@@ -85,7 +85,7 @@ public final class NodeTracing implements AutoCloseable {
                                         .put(AttributeKey.stringKey("service.instance.id"), node)
                                         .put(AttributeKey.stringKey("service.version"), version)
                                         .build())
-                        // What comes here is sampled already.
+                        // Every span that gets here is already sampled.
                         .setSampler(Sampler.alwaysOn())
                         .setSpanLimits(
                                 SpanLimits.builder().setMaxAttributeValueLength(MAX_ATTRIBUTE_LENGTH).build())
@@ -93,7 +93,8 @@ public final class NodeTracing implements AutoCloseable {
                                 BatchSpanProcessor.builder(exporter)
                                         .setScheduleDelay(EXPORT_DELAY)
                                         .setExporterTimeout(TIMEOUT)
-                                        // The budget bounds them, so that none is lost uncounted.
+                                        // The span budget is the effective limit, so that no span
+                                        // is dropped uncounted.
                                         .setMaxQueueSize(Math.max(maxSpans, BATCH_SPANS))
                                         .setMaxExportBatchSize(BATCH_SPANS)
                                         .build())
@@ -114,22 +115,23 @@ public final class NodeTracing implements AutoCloseable {
         return new MessageTracer(sampler);
     }
 
-    /// For the event loops of the HTTP heads.
+    /// Returns the tracer for the event loops of the HTTP heads.
     public VertxMetricsFactory requestTracer() {
         return new HttpRequestTracer(sampler);
     }
 
-    /// Spans that the collector has taken.
+    /// Returns the number of spans that the collector has accepted.
     public long sent() {
         return exporter.sent();
     }
 
-    /// Spans that were not made as too many were under way, and those that the collector has not taken.
+    /// Returns the number of spans that were not started because too many were pending, plus those
+    /// whose export failed.
     public long lost() {
         return sampler.rejected() + exporter.lost();
     }
 
-    /// Sends what waits, for 2 seconds at most.
+    /// Flushes the pending spans, for at most 2 seconds.
     @Override
     public void close() {
         provider.shutdown().join(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);

@@ -7,9 +7,10 @@ import io.opentelemetry.api.trace.StatusCode;
 
 import org.jspecify.annotations.Nullable;
 
-/// A span of OpenTelemetry as messaging sees it.
+/// Adapts an OpenTelemetry span to the messaging domain's span interface.
 ///
-/// @param deadLetterExchange where the queue sends what is refused; `null`: nowhere
+/// @param deadLetterExchange the exchange to which the queue sends rejected messages; `null` if it
+///     has none
 record OtelMessageSpan(Span span, @Nullable String deadLetterExchange) implements MessageSpan {
 
     private static final AttributeKey<Long> QUEUES = AttributeKey.longKey("mainstay.queues");

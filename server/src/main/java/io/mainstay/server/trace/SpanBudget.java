@@ -3,7 +3,8 @@ package io.mainstay.server.trace;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/// How many spans there may be, from their begin until the collector has them or they are given up. Thread-safe.
+/// Limits the number of pending spans, from their start until they are exported or dropped.
+/// Thread-safe.
 final class SpanBudget {
 
     private final int max;
@@ -14,7 +15,7 @@ final class SpanBudget {
         this.max = max;
     }
 
-    /// @return false if there are too many: that is counted
+    /// @return false if the limit is reached, which counts as a rejection
     boolean tryAcquire() {
         if (pending.incrementAndGet() <= max) {
             return true;

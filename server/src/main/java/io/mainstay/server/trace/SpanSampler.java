@@ -12,15 +12,16 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Decides what is traced, and begins spans. Thread-safe.
+/// Decides what is traced, and starts spans. Thread-safe.
 ///
-/// A `traceparent` decides: sampled or not. Without one, or with one that is malformed, chance does, which is off by default. For most messages that is one look
-/// at a header.
+/// The sampled flag of a `traceparent` header decides. If the header is missing or malformed,
+/// random sampling applies, which is off by default. For most messages the cost is one header
+/// lookup.
 final class SpanSampler {
 
     private static final String PARENT = "traceparent";
 
-    /// Characters of version 00, and where its flags end: the lowest bit says sampled.
+    /// The length of a version 00 header. The lowest bit of its last character is the sampled flag.
     private static final int PARENT_LENGTH = 55;
 
     private static final W3CTraceContextPropagator W3C = W3CTraceContextPropagator.getInstance();
@@ -29,14 +30,15 @@ final class SpanSampler {
     private final double ratio;
     private final SpanBudget budget;
 
-    /// @param ratio share of what has no parent that is traced, 0 to 1
+    /// @param ratio the sampling ratio for requests without a parent, 0 to 1
     SpanSampler(Tracer tracer, double ratio, SpanBudget budget) {
         this.tracer = tracer;
         this.ratio = ratio;
         this.budget = budget;
     }
 
-    /// The parent of a span for what `carrier` carries; the root if it is to be traced and has none; `null` if it is not traced.
+    /// Returns the parent context from `carrier`; the root context if it is sampled and has no
+    /// parent; `null` if it is not sampled.
     <C> @Nullable Context parent(C carrier, TextMapGetter<C> getter) {
         String parent = getter.get(carrier, PARENT);
         if (parent != null) {
@@ -49,13 +51,14 @@ final class SpanSampler {
                 return remote.isSampled() ? context : null;
             }
         }
-        // Chance needs no seed here: nothing that is kept depends on it.
+        // The random source needs no seed, because no stored state depends on it.
         return ratio > 0 && ThreadLocalRandom.current().nextDouble() < ratio
                 ? Context.root()
                 : null;
     }
 
-    /// Whether it is one of version 00 without the flag, which is what most are where few are sampled. The rest of it is not looked at.
+    /// Whether the header is version 00 without the sampled flag, the common case at low sampling
+    /// rates. Does not parse the rest.
     private static boolean isUnsampled(String parent) {
         return parent.length() == PARENT_LENGTH
                 && parent.startsWith("00-")
@@ -66,12 +69,12 @@ final class SpanSampler {
         return tracer.spanBuilder(name).setParent(parent).setSpanKind(kind);
     }
 
-    /// @return `null` if too many spans are under way
+    /// @return `null` if too many spans are pending
     @Nullable Span start(SpanBuilder builder) {
         return budget.tryAcquire() ? builder.startSpan() : null;
     }
 
-    /// Spans that were not made as too many were under way.
+    /// Returns the number of spans that were not started because too many were pending.
     long rejected() {
         return budget.rejected();
     }

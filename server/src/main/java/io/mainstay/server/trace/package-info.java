@@ -1,4 +1,4 @@
-/// The node's own traces, by the SDK of OpenTelemetry, which nobody else knows. [NodeTracing] is
-/// the whole of it; without it nothing of this package runs.
+/// Tracing of the node with the OpenTelemetry SDK, which no other package uses. Start with
+/// [NodeTracing], the only entry point: without it, no code of this package runs.
 @org.jspecify.annotations.NullMarked
 package io.mainstay.server.trace;

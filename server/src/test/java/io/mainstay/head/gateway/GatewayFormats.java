@@ -13,7 +13,7 @@ public final class GatewayFormats {
 
     record Header(String name, String value) {}
 
-    /// [ZnodeIdempotencyStore.Entry] as plain values, since [HeaderFields] is no record.
+    /// [ZnodeIdempotencyStore.Entry] as plain values, since [HeaderFields] is not a record.
     ///
     /// @param status 0 while the first request has no response
     record IdempotencyEntry(String fingerprint, int status, List<Header> headers, byte[] body) {}

@@ -74,7 +74,7 @@ public final class LargeCommandFormats {
 
     private sealed interface LargeFrame {}
 
-    /// The payload ends one byte behind this chunk.
+    /// The payload ends one byte after this chunk.
     private record Forward(
             long number, boolean isBody, int position, ByteBuffer chunk, ByteBuffer head)
             implements LargeFrame {}

@@ -44,7 +44,7 @@ public final class RaftFormats {
         Header header();
     }
 
-    /// Stands for all of the engine's messages, whose bodies are Kafka's own format.
+    /// Represents all of the raft engine's messages, whose payloads use Kafka's own format.
     private record Vote(Header header, String cluster) implements FrameSample {}
 
     private record ReadRequest(Header header, int term) implements FrameSample {}

@@ -10,9 +10,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 
-/// The calls that transfer a snapshot's bodies and files, for the golden-byte tests.
+/// The calls that transfer a snapshot's payloads and files, for the golden-byte tests.
 ///
-/// [RaftFormats] has the requests for the length and for a repair. A piece of a file is sent as is.
+/// [RaftFormats] has the requests for the length and for a repair. A file chunk is sent as is.
 public final class SnapshotTransferFormats {
 
     public static final List<GoldenFormat<?>> ALL =
@@ -45,7 +45,7 @@ public final class SnapshotTransferFormats {
                                                     1_000,
                                                     ByteBuffer.wrap(new byte[] {1, 2, 3})))));
 
-    /// Bytes of a block before its only body.
+    /// The bytes of a block that precede its only payload.
     private static final int TABLE_BYTES = 24;
 
     private SnapshotTransferFormats() {}

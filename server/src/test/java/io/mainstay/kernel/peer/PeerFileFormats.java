@@ -36,7 +36,7 @@ public final class PeerFileFormats {
 
     private PeerFileFormats() {}
 
-    /// @param position 0, since the file has one piece
+    /// @param position 0, since the file has one chunk
     private record PieceRequest(long position, ByteBuffer name) {}
 
     private static ByteBuffer encode(PieceRequest request) throws IOException {
@@ -82,7 +82,7 @@ public final class PeerFileFormats {
         return new PeerFileTransfer(calls, inline, inline);
     }
 
-    /// Runs work on the caller's thread, with a clock that stands still.
+    /// Runs work on the caller's thread, with a fixed clock.
     private static final class Inline implements Clock, Threads {
         @Override
         public long wallMs() {

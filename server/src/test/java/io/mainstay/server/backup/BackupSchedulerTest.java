@@ -80,7 +80,7 @@ class BackupSchedulerTest {
         schedule.runIfDue();
         schedule.runIfDue();
         assertThat(files()).hasSize(2);
-        // Off from here on; the hour passes, and the next process makes up for it.
+        // The node is down over the scheduled hour, and the next process catches up.
         now = Instant.parse("2026-03-02T09:00:00Z");
         schedule(7, 2, 14).runIfDue();
         assertThat(files()).hasSize(3).last().isEqualTo("mainstay-node_1-20260302T090000Z.backup");

@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `config check` says what `start` would.
+/// `config check` reports the same problems as `start`.
 class ConfigCheckTest {
 
     @TempDir Path directory;

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 
-/// Each check is provoked once; whatever is not well says how to cure it.
+/// Triggers each check once. Every failed check must suggest a fix.
 class DoctorTest {
 
     private static final Instant NOW = Instant.parse("2026-03-01T00:00:00Z");

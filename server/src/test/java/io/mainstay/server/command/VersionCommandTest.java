@@ -16,7 +16,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// What a program says that it is.
+/// Checks the version that the program reports.
 class VersionCommandTest {
 
     @ParameterizedTest

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// What `./mainstay` runs after a build, so that commands and nodes start at once.
+/// Tests the warm-up that `./mainstay` runs after a build, so that commands and nodes start
+/// quickly.
 class WarmUpRunTest {
 
     @Test

@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 
-/// One stored or sent format, with the production code that encodes and decodes it.
+/// One disk or wire format, with the production code that encodes and decodes it.
 ///
-/// @param name of its file of samples, without the extension
+/// @param name the name of its sample file, without the extension
 /// @param version the format level that a value is proposed with; 0 if the format has none
 /// @param examples values that the recorder tries before it generates any
-/// @param exempt records, fields (`Record.field`) and constants (`Enum.NAME`) that are never encoded
+/// @param exempt records, fields (`Record.field`) and constants (`Enum.NAME`) that are never
+///     encoded
 public record GoldenFormat<T>(
         String name,
         Type type,

@@ -11,10 +11,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.List;
 
-/// One line of a file of golden bytes. Files only grow: nothing here rewrites a line.
+/// One line of a file of golden bytes. The files are append-only: nothing here rewrites a line.
 ///
 /// @param version a command's format level, or a snapshot's version
-/// @param value what the bytes decode to; for a snapshot, the log entries that produce it
+/// @param value the decoded value; for a snapshot, the log entries that produce it
 record GoldenSample(int version, String hex, JsonNode value) {
 
     static final JsonMapper JSON = new JsonMapper();

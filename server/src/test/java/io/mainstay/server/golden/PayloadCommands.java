@@ -9,7 +9,8 @@ import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// Encodes the commands whose decoded form has only the address of its payload, with a fixed payload.
+/// Encodes the commands whose decoded form has only the address of its payload, with a fixed
+/// payload.
 final class PayloadCommands {
 
     private static final int MAX_BYTES = 4_096;

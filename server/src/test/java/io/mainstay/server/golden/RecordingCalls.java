@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Stands in for another node: records requests, and gives each the same response at once.
+/// A fake peer: records requests, and returns the same response to each immediately.
 public final class RecordingCalls implements PeerCalls {
 
     private final ByteBuffer response;

@@ -22,9 +22,9 @@ final class SampleRecorder {
 
     private SampleRecorder() {}
 
-    /// Appends each example and generated value that shows something new.
+    /// Appends each example and generated value that covers a new feature.
     ///
-    /// @return why values were dropped: the first failure of each kind
+    /// @return the reasons why values were dropped: the first failure of each kind
     static <T> Set<String> recordValues(GoldenFormat<T> format) throws IOException {
         Set<String> covered = new TreeSet<>();
         GoldenSample.read(format.name()).forEach(old -> covered.addAll(features(old)));
@@ -116,7 +116,7 @@ final class SampleRecorder {
                 Object reply = machine.apply(state, entries.size() + 1, entry);
                 String after = GoldenMachine.snapshot(state);
                 boolean grows = after.length() > before.length();
-                // Removals are taken early only, so that the final state is not empty.
+                // Accept removals only early, so that the final state is not empty.
                 boolean wanted =
                         grows
                                 || (!after.equals(before)

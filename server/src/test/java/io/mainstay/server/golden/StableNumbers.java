@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Lists the numbers of enums with a `number()`, of calls and of frame kinds, as `type number NAME`.
+/// Lists the numbers of enums with a `number()`, of calls and of frame kinds, as `type number
+/// NAME`.
 final class StableNumbers {
 
     static final String FILE = "numbers.txt";

@@ -107,7 +107,8 @@ final class ValueDescriber {
         return recorded.equals(decoded);
     }
 
-    /// Returns the features of a value, and variants such as `Get.autoAck=true` or `Got.delivery=null`.
+    /// Returns the features of a value, and variants such as `Get.autoAck=true` or
+    /// `Got.delivery=null`.
     static Set<String> features(JsonNode value) {
         Set<String> found = new TreeSet<>();
         if (value.isString() && value.asString().matches("\\w+\\.[A-Z][A-Z_0-9]*")) {

@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/// What the node remembers: for how long, in what steps, and after which mishaps.
+/// Tests the retention, the resolution and the crash recovery of the node's history.
 class NodeHistoryTest {
 
     private static final long NOON = 1_800_000_000_000L;

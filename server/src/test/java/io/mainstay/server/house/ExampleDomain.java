@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 
-/// The smallest domain: a number in `meta`. The page on new domains refers to it.
+/// A minimal domain: one counter in the `meta` group. The guide to new domains refers to it.
 final class ExampleDomain implements Domain {
 
     private final DomainContext context;
@@ -62,7 +62,7 @@ final class ExampleDomain implements Domain {
 
     @Override
     public void close() {
-        // Nothing runs.
+        // There is nothing to stop.
     }
 
     private static final class NoReply implements CommandBatcher.FailureReplyFactory<Long> {

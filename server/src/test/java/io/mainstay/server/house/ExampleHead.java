@@ -23,7 +23,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/// The smallest head: whatever a client sends is answered with a greeting and the number of visits. The page on new heads refers to it.
+/// A minimal head: responds to any input with a greeting and the number of visits. The guide to new
+/// heads refers to it.
 final class ExampleHead implements HeadFactory {
 
     private static final HeadPort PORT = new HeadPort("probe", 4711, "greetings");

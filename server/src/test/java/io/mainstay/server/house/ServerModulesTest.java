@@ -27,7 +27,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What is added to a house takes part in everything without a line anywhere else.
+/// A module that is added to [ServerModules] is fully integrated without a change anywhere else.
 @Timeout(600)
 class ServerModulesTest {
 
@@ -36,7 +36,7 @@ class ServerModulesTest {
 
     @TempDir Path directory;
 
-    /// A node with nobody else's heads.
+    /// Configures a node with all other heads disabled.
     private NodeConfig config(Map<String, String> flags, Map<String, String> environment)
             throws ConfigException {
         Map<String, String> all = otherHeadsDisabled();
@@ -86,7 +86,7 @@ class ServerModulesTest {
         }
     }
 
-    /// Whoever had a program on that port before the head came goes on as before.
+    /// A program that used the port before the head was added keeps working.
     @Test
     void unconfiguredHeadYieldsAPortInUse() throws Exception {
         int usual = 4711;

@@ -2,10 +2,11 @@ package io.mainstay.server.house;
 
 import java.util.function.LongConsumer;
 
-/// The api of [ExampleDomain]: how often somebody was here.
+/// The API of [ExampleDomain]: counts visits.
 interface VisitCounter {
 
-    /// Counts one more, in the log; `done` gets the number, -1 if it cannot be counted now.
+    /// Increments the count through the raft log. `done` receives the new count, or -1 if the write
+    /// is not possible now.
     void increment(LongConsumer done);
 
     long total();

@@ -53,7 +53,7 @@ class BrokenGroupTest {
         return outcome.get().results().getFirst() instanceof ZnodeChangeResult.Created;
     }
 
-    /// Commits a command of a kind that the machine does not have.
+    /// Commits a command of a type that the state machine does not know.
     private static void poison(NodeCore core, int group, MachineId machine) throws Exception {
         CompletableFuture<ProposalOutcome> outcome = new CompletableFuture<>();
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, outcome::complete);

@@ -25,7 +25,7 @@ class ClusterStatusSnapshotTest {
         return List.of(new RaftGroupReport(QUEUES, "1", 1, 1, List.of(1), 9, 10));
     }
 
-    /// @param up the nodes that answer; each has applied everything
+    /// @param up the nodes that respond; each has applied everything
     private static ClusterStatusSnapshot snapshot(int nodes, List<Integer> voters, Integer... up) {
         Map<Integer, String> names = new TreeMap<>();
         for (int node = 1; node <= nodes; node++) {
@@ -92,7 +92,7 @@ class ClusterStatusSnapshotTest {
         assertThat(leaderless.lag(meta)).isEqualTo(Map.of(2, 0L, 3, 0L));
     }
 
-    /// Three of them have copies of queues.
+    /// Five nodes, three of which have data replicas.
     private static ClusterStatusSnapshot five(Integer... up) {
         ClusterStatusSnapshot all = snapshot(5, List.of(1, 2, 3, 4, 5), up);
         Map<Integer, List<RaftGroupReport>> reports = new TreeMap<>(all.reports());

@@ -37,7 +37,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Instances beat at one node of a cluster, whoever leads the raft groups of their services. Leases are much longer than pauses of a busy machine.
+/// Instances send heartbeats to one node of a cluster, regardless of which node leads their
+/// services' raft groups. Leases are much longer than the pauses of a busy machine.
 @Timeout(600)
 class HeartbeatsAtAnyNodeTest {
 
@@ -61,7 +62,7 @@ class HeartbeatsAtAnyNodeTest {
         all.put("node.id", name);
         all.put("journal.segment-bytes", "16MiB");
         all.put("peer.port", "0");
-        // It would hold those whose beats do not reach the leader.
+        // Self-preservation would keep instances whose heartbeats do not reach the leader.
         all.put("registry.protection.enabled", "false");
         ServerModules.MAINSTAY.heads().stream()
                 .flatMap(head -> head.ports().stream())
@@ -114,7 +115,7 @@ class HeartbeatsAtAnyNodeTest {
         }
     }
 
-    /// Beats until one that has the same lease and says nothing is gone from every node.
+    /// Sends heartbeats until a silent instance with the same lease is evicted on every node.
     private void heartbeatUntilEvicted(InstanceKey silent, NodeCore at, int from) {
         await().atMost(TIMEOUT)
                 .pollInterval(HEARTBEAT_INTERVAL)
@@ -151,7 +152,7 @@ class HeartbeatsAtAnyNodeTest {
         for (NodeCore node : nodes) {
             assertThat(leases(node, key(5))).containsOnlyKeys("1");
         }
-        // The first falls silent.
+        // The first instance stops sending heartbeats.
         heartbeatUntilEvicted(key(0), three, 1);
         nodes.remove(one);
         one.close();

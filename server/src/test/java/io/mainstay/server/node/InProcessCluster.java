@@ -14,20 +14,20 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// Nodes of one cluster in this process, without heads: what those add has tests of its own.
+/// The nodes of one cluster in this process. They have no heads, which are tested separately.
 final class InProcessCluster implements AutoCloseable {
 
     private final Path directory;
     private final Map<String, String> settings;
     private final Map<String, NodeCore> nodes = new TreeMap<>();
 
-    /// @param settings of each node
+    /// @param settings the settings of every node
     InProcessCluster(Path directory, Map<String, String> settings) {
         this.directory = directory;
         this.settings = settings;
     }
 
-    /// By name, all that were ever started.
+    /// Returns all nodes that were ever started, by name.
     Map<String, NodeCore> all() {
         return nodes;
     }
@@ -44,14 +44,14 @@ final class InProcessCluster implements AutoCloseable {
                 name, Map.of("cluster.join", member.cluster().address(), "cluster.token", token));
     }
 
-    /// Starts a node that was closed.
+    /// Restarts a node that was closed.
     ///
-    /// @param overrides settings that it has now
+    /// @param overrides additional settings for this start
     NodeCore restart(String name, Map<String, String> overrides) throws IOException, ConfigException {
         return start(name, overrides);
     }
 
-    /// Starts a node that was closed as another program.
+    /// Restarts a node that was closed, with different modules.
     NodeCore restart(String name, ServerModules modules) throws IOException, ConfigException {
         return start(name, Map.of(), SettingsCatalog.of(modules));
     }

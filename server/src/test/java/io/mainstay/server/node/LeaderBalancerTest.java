@@ -14,7 +14,7 @@ class LeaderBalancerTest {
 
     private static final List<Integer> ALL = List.of(1, 2, 3);
 
-    /// Eight groups that three nodes lead in turn.
+    /// Eight groups whose leaders are assigned round-robin to three nodes.
     private static List<RaftGroupReport> groups() {
         List<RaftGroupReport> groups = new ArrayList<>();
         for (int id = 1; id <= 8; id++) {
@@ -41,7 +41,7 @@ class LeaderBalancerTest {
         assertThat(Collections.max(shares.after().values())).isLessThan(0.45);
     }
 
-    /// It would only be the next node that has most to do.
+    /// A move would only make another node the busiest.
     @Test
     void groupWithNearlyAllLoadStays() {
         Map<Integer, Long> load = new TreeMap<>();

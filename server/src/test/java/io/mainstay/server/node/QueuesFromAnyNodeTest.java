@@ -118,7 +118,8 @@ class QueuesFromAnyNodeTest {
         return ((GetOutcome.Fetched) got).delivery().message().body().get();
     }
 
-    /// Direct ones, which have no queue: small, and larger than what nodes ask each other at once.
+    /// Direct replies, which have no queue: a small one, and one that exceeds the size of a single
+    /// peer request.
     private void repliesReachOtherNodes(NodeCore from, NodeCore to) throws Exception {
         BlockingQueue<StoredMessage> came = new LinkedBlockingQueue<>();
         DirectReplyForwarder there = to.services().get(Messaging.class).replyForwarder();
@@ -165,7 +166,7 @@ class QueuesFromAnyNodeTest {
         assertThat(consume(session(three), queue)).isEqualTo(1);
         assertThat(consume(session(one), queue)).isEqualTo(2);
         assertThat(consume(session(two), queue)).isEqualTo(3);
-        // Lives at the node of its connection, and others may publish to it: replies do.
+        // Hosted on its connection's node, and other nodes may publish to it, as replies do.
         QueueView replies = declare(three, "replies", "connection");
         assertThat(publish(session(two), replies, 4)).isEqualTo(PublishOutcome.CONFIRMED);
         assertThat(consume(session(three), replies)).isEqualTo(4);

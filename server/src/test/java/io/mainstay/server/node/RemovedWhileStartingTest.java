@@ -20,13 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
-/// A node whose raft groups were served hears, while a domain still waits for the others, that it is none of them.
+/// A starting node whose raft groups are in service learns that it was removed, while a domain
+/// still waits for the other nodes.
 @Timeout(300)
 class RemovedWhileStartingTest {
 
     @TempDir Path directory;
 
-    /// Has its node taken out, and waits for what does not come.
+    /// Removes its own node, and then waits for something that never happens.
     private record Waiting(NodeCore other) implements Domain {
 
         @Override

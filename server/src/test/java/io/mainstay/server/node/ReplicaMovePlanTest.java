@@ -23,7 +23,7 @@ class ReplicaMovePlanTest {
     private final TreeMap<Integer, NodeCapacity> capacities = new TreeMap<>();
     private final List<ClusterMember> members = new ArrayList<>();
 
-    /// Five nodes with a disk of equal size, whose journals have 10 GiB.
+    /// Five nodes with equal disks and journals of 10 GiB.
     ReplicaMovePlanTest() {
         for (int node = 1; node <= 5; node++) {
             setCapacity(node, 100, 10);
@@ -41,7 +41,7 @@ class ReplicaMovePlanTest {
                 new ClusterMember(node, "n" + node, "d" + node, "", new TreeMap<>(attributes), zone, "", 1));
     }
 
-    /// All nodes answer but `unreachable`, and all of `voters` have what queues hold.
+    /// All nodes except `unreachable` respond, and all of `voters` have data replicas.
     private ClusterStatusSnapshot snapshot(int unreachable, Integer... voters) {
         Map<Integer, String> names = new TreeMap<>();
         Map<Integer, List<RaftGroupReport>> reports = new TreeMap<>();

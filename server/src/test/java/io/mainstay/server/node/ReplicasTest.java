@@ -42,13 +42,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/// A node with a backlog becomes three, and its queues go on without it: messages, their order and their bytes have come along.
+/// A node with a backlog grows into a cluster of three, and its queues survive its loss with the
+/// same messages, order and bytes.
 @Timeout(900)
 class ReplicasTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-    /// More than snapshots leave to the log, and more index than the heap keeps.
+    /// More messages than the log retains after a snapshot, and more index than the heap caches.
     private static final int MESSAGES = 20_000;
 
     private static final int BODY_BYTES = 1_000;
@@ -118,13 +119,13 @@ class ReplicasTest {
         assertThat(refused).hasValue(0);
     }
 
-    /// Takes everything; each message is what was published, in its order.
+    /// Consumes everything, and checks the content and order of the messages.
     private void consumeAll(NodeCore node, QueueView queue) throws Exception {
         consume(MESSAGES, node, queue);
     }
 
-    /// A starved machine may elect another leader meanwhile. Acks that the old one had not
-    /// replicated are lost then, so an earlier message may come again, marked as redelivered.
+    /// An overloaded machine may elect another leader meanwhile. Acks that the old leader had not
+    /// replicated are then lost, so an earlier message may arrive again, marked as redelivered.
     private void consume(int messages, NodeCore node, QueueView queue) throws Exception {
         QueueSession session = messaging(node).openSession(eventLoop, "consumer");
         int next = 0;
@@ -176,15 +177,15 @@ class ReplicasTest {
                 .allMatch(group -> Set.copyOf(group.status().voters()).equals(Set.of(voters)));
     }
 
-    /// As a node does it that starts anew in its process.
+    /// Restarts a node as an in-process restart does.
     private NodeCore restart(String name) throws Exception {
         cores.all().get(name).close();
         return cores.restart(name, Map.of());
     }
 
-    /// The copies of `from` go to `to`, which has none.
+    /// Moves the replicas of `from` to `to`, which has none.
     ///
-    /// @param voters from then on
+    /// @param voters the expected voters afterwards
     private void move(String from, String to, Integer... voters) throws Exception {
         NodeCore giving = cores.all().get(from);
         int groups = giving.groups().hosted(GroupKind.QUEUES).size();
@@ -201,7 +202,8 @@ class ReplicasTest {
         assertThat(restart(from).groups().hosted(GroupKind.QUEUES)).isEmpty();
     }
 
-    /// The node that founded the cluster gives its copies away, and has them again later: not what it had before.
+    /// The node that bootstrapped the cluster releases its replicas and later acquires them again,
+    /// without its old data.
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void replicasMoveToAnotherNodeAndBack() throws Exception {
@@ -222,7 +224,7 @@ class ReplicasTest {
         consumeAll(again, queue);
     }
 
-    /// Changes one byte of a message's body, wherever the node has it.
+    /// Changes one byte of a message's body, wherever the node stores it.
     private void corrupt(String node, int number) throws IOException {
         String wanted = new String(body(number), StandardCharsets.ISO_8859_1);
         int places = 0;
@@ -249,7 +251,7 @@ class ReplicasTest {
         await().atMost(TIMEOUT).until(() -> allVote(one));
         QueueView queue = declare(one, "hurt");
         publish(one, queue, 0, MESSAGES);
-        // A start refuses damage that its state may need.
+        // Startup rejects corruption in data that the state may still need.
         await().atMost(TIMEOUT).until(() -> status(one, queue).snapshotOffset() > 0);
         one.close();
         corrupt("one", 10);
@@ -265,7 +267,8 @@ class ReplicasTest {
         consumeAll(again, queue);
     }
 
-    /// For those who want speed. It is where it was declared, and clients reach it from anywhere.
+    /// A single replica is for users who want speed. The queue stays on the node where it was
+    /// declared, and clients reach it from any node.
     @Test
     void singleReplicaQueueSurvivesRestartOfItsNode() throws Exception {
         cores = new InProcessCluster(directory, Map.of());

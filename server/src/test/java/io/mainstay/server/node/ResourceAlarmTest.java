@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// When publishers are held back, with memory and time made up; and what the real memory of this process says.
+/// Tests when publishers are blocked, with fake memory and time, and tests the real memory probe.
 class ResourceAlarmTest {
 
     private static final long HEAP = 1_000;
@@ -28,7 +28,7 @@ class ResourceAlarmTest {
         long direct;
         int collections;
 
-        /// What the next collection finds alive, if it is not what the last one found.
+        /// The live size that the next collection finds, if it differs from the last one.
         long liveAfterNextGc = -1;
 
         @Override

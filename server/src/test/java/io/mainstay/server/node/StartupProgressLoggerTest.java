@@ -14,7 +14,7 @@ class StartupProgressLoggerTest {
 
     private final BlockingQueue<String> logged = new LinkedBlockingQueue<>();
 
-    /// The next sentence that has the words.
+    /// Returns the next message that contains the text.
     private String next(String text) throws InterruptedException {
         while (true) {
             String message = logged.poll(60, TimeUnit.SECONDS);

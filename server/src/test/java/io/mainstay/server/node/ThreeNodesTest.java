@@ -28,7 +28,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// One node becomes three while it serves, and any of them may go. Without heads: what those add has tests of its own.
+/// One node grows into a cluster of three while it serves, and any of them may fail. The nodes have
+/// no heads, which are tested separately.
 @Timeout(600)
 class ThreeNodesTest {
 
@@ -116,7 +117,7 @@ class ThreeNodesTest {
         assertThat(isOnTime()).isTrue();
     }
 
-    /// Also in groups that hold nothing yet: who leads them stamps what comes.
+    /// Also checks groups that are still empty, because their leader timestamps new entries.
     private boolean isOnTime() {
         long now = System.currentTimeMillis();
         return nodes.all().values().stream()
@@ -124,7 +125,7 @@ class ThreeNodesTest {
                 .allMatch(group -> Math.abs(group.timeMs() - now) < Duration.ofHours(1).toMillis());
     }
 
-    /// No node leads more than one group above another.
+    /// Whether the nodes' leader counts differ by at most one.
     private boolean isSpread(GroupKind kind) {
         LongSummaryStatistics led =
                 nodes.all().values().stream()

@@ -33,7 +33,7 @@ class TokensAfterRestoreTest {
 
     @TempDir Path directory;
 
-    /// What a client gets from a node.
+    /// The values that a node issues to a client.
     private record Issued(SessionOutcome.Open session, long token, IdSpan span) {}
 
     private static <T> T call(Consumer<Consumer<T>> request) throws Exception {

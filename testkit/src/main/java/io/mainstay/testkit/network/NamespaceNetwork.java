@@ -10,23 +10,23 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Hosts that are network namespaces of the Linux kernel, on a switch in the namespace of this JVM,
-/// which has to be one of its own: [#isolatedJava] starts a program in it. `nftables` drops what a
-/// cut link would lose, so each side sees what it sees when a cable is out: silence.
+/// Simulates hosts with Linux network namespaces, connected by a bridge in this JVM's namespace.
+/// This JVM must run in a private namespace: [#isolatedJava] starts a program in one. `nftables`
+/// drops the packets of a cut link, so both sides see silence, as with an unplugged cable.
 ///
 /// ```
 ///   127.77.0.1   127.77.0.2   127.77.0.3      one namespace each
 ///       └────────────┼────────────┘
 ///              127.77.0.100                   this JVM, with the clients
 /// ```
-/// The addresses are of loopback, which a node serves without users, and the kernel is told to
-/// route them.
+/// The addresses are loopback addresses, on which a node needs no users. The kernel is configured
+/// to route them.
 public final class NamespaceNetwork implements TestNetwork {
 
     private static final int PEER_PORT = 7000;
     private static final String NET = "127.77.0.";
 
-    /// A network, and processes that end with the first one of them.
+    /// Creates a network namespace, and a PID namespace whose processes all die with the first one.
     private static final String UNSHARE_COMMAND = "unshare --net --pid --mount-proc --fork --kill-child";
 
     private static final String LOOPBACK =
@@ -55,10 +55,10 @@ public final class NamespaceNetwork implements TestNetwork {
     private final List<Process> holders = new ArrayList<>();
     private final List<TestHost> hosts = new ArrayList<>();
 
-    /// Hosts whose table has cuts.
+    /// The hosts that have drop rules.
     private final Set<Integer> hostsWithCuts = new TreeSet<>();
 
-    /// @param directory gets a script for each host
+    /// @param directory the directory for each host's launcher script
     public NamespaceNetwork(int size, Path directory) {
         shell(LOOPBACK + SWITCH);
         for (int i = 1; i <= size; i++) {
@@ -66,7 +66,7 @@ public final class NamespaceNetwork implements TestNetwork {
         }
     }
 
-    /// Whether this system lets a program have a network of its own, with hosts in it.
+    /// Whether this system allows a private network namespace with hosts in it.
     public static boolean isSupported() {
         List<String> line = new ArrayList<>(List.of(UNSHARE_COMMAND.split(" ")));
         String veth = "ip link add one type veth peer name other\n";
@@ -74,9 +74,10 @@ public final class NamespaceNetwork implements TestNetwork {
         return SystemCommands.succeeds(line);
     }
 
-    /// A `java` whose programs run in a network of their own. All that they start ends with them.
+    /// Returns a `java` wrapper that runs programs in a private network namespace. Their child
+    /// processes die with them.
     ///
-    /// @param directory gets the script
+    /// @param directory the directory for the script
     public static Path isolatedJava(Path directory) {
         return WrapperScript.write(directory.resolve("java-apart"), UNSHARE_COMMAND + " " + JavaProcess.sameJava());
     }
@@ -103,7 +104,8 @@ public final class NamespaceNetwork implements TestNetwork {
         return new TestHost(java, List.of(), address, address + ":" + PEER_PORT);
     }
 
-    /// A namespace lives as long as a process in it; this one ends with our end of its pipe.
+    /// A namespace lives as long as a process in it. The holder process exits when this JVM's end
+    /// of its pipe closes.
     private long createNamespace() {
         try {
             Process holder =

@@ -15,20 +15,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Hosts that are this machine, with a proxy between any two. They call each other by name, and each has a list of names of its own, in which the others' names lead to its
-/// own proxies to them.
+/// Simulates hosts on this machine, with a proxy between each pair. The hosts connect to each other
+/// by name. Each has its own hosts file, which resolves the other hosts' names to its proxies for
+/// them.
 ///
-/// A cut keeps from arriving what `from` asks on its connections, and the answers to it. What `to` asks goes on, unless that is cut, too.
+/// A cut drops the requests on the connections that `from` opened, and their responses. The
+/// connections that `to` opened keep working, unless that direction is cut too.
 public final class ProxiedNetwork implements TestNetwork {
 
     private final List<TestHost> hosts = new ArrayList<>();
 
-    /// By the address at which they listen.
+    /// The proxies by listen address.
     private final Map<String, FaultProxy> links = new TreeMap<>();
 
     private final List<FaultProxy> cutLinks = new ArrayList<>();
 
-    /// @param directory gets the lists of names
+    /// @param directory the directory for the hosts files
     public ProxiedNetwork(int size, Path directory) {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < size; i++) {

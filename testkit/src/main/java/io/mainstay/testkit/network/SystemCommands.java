@@ -5,14 +5,14 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Runs the system's own programs.
+/// Runs system commands.
 final class SystemCommands {
 
     private SystemCommands() {}
 
-    /// What a command said.
+    /// Runs a command and returns its output.
     ///
-    /// @throws IllegalStateException with that, if it failed
+    /// @throws IllegalStateException with the output, if the command failed
     static String run(List<String> command) {
         Result result = execute(command);
         if (result.exit != 0) {

@@ -6,19 +6,19 @@ import io.mainstay.testkit.JavaProcess;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Where a node runs.
+/// A simulated host for a node.
 ///
-/// @param java the program that starts a JVM there
-/// @param flags that this JVM needs
-/// @param address at which clients reach what listens there; it is one of loopback
-/// @param peerAddress `host:port` at which the other nodes reach it
+/// @param java the program that starts a JVM on this host
+/// @param flags the flags that this JVM needs
+/// @param address the loopback address at which clients reach the host
+/// @param peerAddress the `host:port` at which the other nodes reach it
 public record TestHost(Path java, List<String> flags, String address, String peerAddress) {
 
     public TestHost {
         flags = List.copyOf(flags);
     }
 
-    /// This machine as it is, with links that nobody cuts.
+    /// Returns this machine itself, whose links cannot be cut.
     public static TestHost local() {
         return new TestHost(
                 JavaProcess.sameJava(), List.of(), "127.0.0.1", "127.0.0.1:" + ReservedPorts.reserve());

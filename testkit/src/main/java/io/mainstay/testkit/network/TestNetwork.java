@@ -2,17 +2,19 @@ package io.mainstay.testkit.network;
 
 import java.util.List;
 
-/// Some hosts, each of which reaches the others until a link is cut. The caller reaches all of them, always.
+/// A set of hosts that reach each other until a link is cut. The caller can always reach all of
+/// them.
 public interface TestNetwork extends AutoCloseable {
 
     List<TestHost> hosts();
 
-    /// Nothing that `from` sends arrives at `to` any more, and neither side is told. Returns when it is so.
+    /// Drops everything that `from` sends to `to`, without notifying either side. Returns when the
+    /// cut is in effect.
     void cut(int from, int to);
 
-    /// Ends all cuts.
+    /// Restores all links.
     ///
-    /// @return whether each of them has kept something from arriving
+    /// @return whether every cut actually dropped traffic
     boolean heal();
 
     @Override

@@ -6,12 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/// A program of one line, which takes the place of another.
+/// Writes a one-line shell script that wraps another program.
 final class WrapperScript {
 
     private WrapperScript() {}
 
-    /// @param line ends with the program that it starts; what the script is given follows it
+    /// @param line the command, ending with the wrapped program; the script's arguments are
+    ///     appended
     static Path write(Path file, String line) {
         try {
             Files.createDirectories(file.toAbsolutePath().getParent());

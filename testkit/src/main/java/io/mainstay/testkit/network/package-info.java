@@ -1,8 +1,8 @@
-/// Machines that a test makes of one, with links that it cuts.
+/// Simulates several hosts on one machine, with links that a test can cut.
 ///
-/// [TestNetwork] is what a test sees. [NamespaceNetwork] is made of the kernel's own network
-/// namespaces, for programs that run in one of their own ([NamespaceNetwork#isolatedJava]);
-/// [ProxiedNetwork] of proxies on loopback, where the system allows no namespaces.
+/// Start with [TestNetwork], the interface that tests use. [NamespaceNetwork] uses Linux network
+/// namespaces, for programs that run in their own namespace ([NamespaceNetwork#isolatedJava]).
+/// [ProxiedNetwork] uses loopback proxies, for systems that do not allow namespaces.
 @NullMarked
 package io.mainstay.testkit.network;
 

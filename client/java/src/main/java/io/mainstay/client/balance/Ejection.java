@@ -2,11 +2,13 @@ package io.mainstay.client.balance;
 
 import java.time.Duration;
 
-/// When an instance that fails gets no calls, and for how long. After that time one call is let through: it decides.
+/// Outlier ejection rules: when a failing instance stops receiving calls, and for how long. After
+/// that time, one trial call decides whether the instance is readmitted.
 ///
-/// @param responses wrong answers in a row that eject; 1 or more
-/// @param first how long an ejection lasts; each one that follows without a success doubles it
-/// @param longest bound of that
+/// @param responses the number of consecutive bad responses that eject an instance; at least 1
+/// @param first the duration of the first ejection; it doubles with each further ejection until a
+///     call succeeds
+/// @param longest the max duration of an ejection
 public record Ejection(int responses, Duration first, Duration longest) {
 
     public static final Ejection DEFAULT =
@@ -19,7 +21,7 @@ public record Ejection(int responses, Duration first, Duration longest) {
         }
     }
 
-    /// @param ejections so far without a success, from 1
+    /// @param ejections the number of ejections since the last success, starting at 1
     long durationNanos(int ejections) {
         int doublings = Math.min(ejections - 1, 20);
         return Math.min(longest.toNanos(), first.toNanos() << doublings);

@@ -1,9 +1,9 @@
 package io.mainstay.client.balance;
 
-/// What went wrong with a call.
+/// The kind of failure of a call.
 public enum Failure {
-    /// Nobody there, or the connection broke: the instance is ejected at once.
+    /// The instance was unreachable or the connection broke. Ejects the instance immediately.
     CONNECTION,
-    /// It answered, but wrongly or too late: several in a row eject it.
+    /// The response was an error or came too late. Several in a row eject the instance.
     RESPONSE
 }

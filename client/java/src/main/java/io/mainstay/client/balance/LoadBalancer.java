@@ -14,10 +14,12 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// Chooses instances of one service for calls. Thread-safe; a choice takes no lock while no instance is ejected.
+/// Picks an instance of one service for each call. Thread-safe; picking is lock-free while no
+/// instance is ejected.
 ///
-/// Only instances that are UP are chosen. One that fails is ejected ([Ejection]) and let back by one call that goes well. If all are ejected
-/// they are chosen as if none was: a call that may fail is better than one that is not made.
+/// Only instances that are UP are picked. A failing instance is ejected (see [Ejection]) and
+/// readmitted after one successful call. If all instances are ejected, ejection is ignored, because
+/// a call that may fail is better than no call.
 ///
 /// ```java
 /// LoadBalancer payments = LoadBalancer.of(client.subscribe("payments")::view, Policy.leastRequests());
@@ -35,9 +37,9 @@ public final class LoadBalancer {
     private final LongSupplier nanoTime;
     private volatile MemberSnapshot members = new MemberSnapshot(null, NONE, NONE);
 
-    /// @param view it was made from
-    /// @param up all that want traffic
-    /// @param sameZone those of them that are in the caller's zone
+    /// @param view the view that this snapshot was built from
+    /// @param up all instances that are UP
+    /// @param sameZone those of `up` that are in the caller's zone
     private record MemberSnapshot(
             @org.jspecify.annotations.Nullable ServiceView view, Member[] up, Member[] sameZone) {}
 
@@ -54,13 +56,13 @@ public final class LoadBalancer {
         this.nanoTime = nanoTime;
     }
 
-    /// @param views the present view, as a subscription has it
+    /// @param views supplies the current view, typically from a subscription
     public static LoadBalancer of(Supplier<ServiceView> views, Policy policy) {
         return new LoadBalancer(views, policy, "", Ejection.DEFAULT, System::nanoTime);
     }
 
-    /// Prefers instances of `localZone` zone while at least half of them are not ejected; the
-    /// others help out then.
+    /// Returns a balancer that prefers instances in the given zone while at least half of them are
+    /// not ejected. Below that, it uses all zones.
     public LoadBalancer zoneFirst(String localZone) {
         return new LoadBalancer(views, policy, localZone, rules, nanoTime);
     }
@@ -73,12 +75,14 @@ public final class LoadBalancer {
         return new LoadBalancer(views, policy, zone, rules, clock);
     }
 
-    /// As [#pick(String)] without a key.
+    /// Like [#pick(String)], with an empty key.
     public Optional<Pick> pick() {
         return pick("");
     }
 
-    /// @param key see [Policy]
+    /// Picks an instance for one call.
+    ///
+    /// @param key the affinity key; see [Policy]
     /// @return empty if no instance is UP
     public Optional<Pick> pick(String key) {
         MemberSnapshot now = members();

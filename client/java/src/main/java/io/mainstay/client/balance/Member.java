@@ -4,7 +4,7 @@ import io.mainstay.client.Instance;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// One instance as a balancer knows it: how many calls are in flight, and whether it may have more.
+/// A load balancer's state for one instance: its calls in flight, and whether it is ejected.
 public final class Member {
 
     private final Instance instance;
@@ -21,12 +21,12 @@ public final class Member {
         return instance;
     }
 
-    /// Calls that were picked and have not ended.
+    /// Returns the number of calls that were picked and have not completed.
     public int inFlight() {
         return stats.inFlight.get();
     }
 
-    /// Whether it failed and gets no calls for now.
+    /// Whether the instance is currently ejected because of failures.
     public boolean ejected() {
         return stats.ejected;
     }
@@ -39,11 +39,11 @@ public final class Member {
         return stats;
     }
 
-    /// What outlives a change of the instance's description as long as it stays at the same address.
+    /// State that survives updates of the instance, as long as its address stays the same.
     static final class CallStats {
         final AtomicInteger inFlight = new AtomicInteger();
 
-        /// Written under the record's lock.
+        /// Writes are guarded by this.
         volatile boolean ejected;
 
         private boolean trialInFlight;
@@ -51,7 +51,7 @@ public final class Member {
         private int ejections;
         private long ejectedUntilNanos;
 
-        /// Whether this call may be the one that tries an ejected instance.
+        /// Claims the single trial call to an ejected instance, if the ejection time has elapsed.
         synchronized boolean tryStartTrial(long nowNanos) {
             if (!ejected || trialInFlight || nowNanos - ejectedUntilNanos < 0) {
                 return false;
@@ -67,12 +67,12 @@ public final class Member {
             ejections = 0;
         }
 
-        /// @return whether it is ejected now and was not before
+        /// @return whether this failure newly ejected the instance
         synchronized boolean onFailure(Failure failure, boolean trial, Ejection rules, long nowNanos) {
             if (failure == Failure.RESPONSE && !trial && ++badResponses < rules.responses()) {
                 return false;
             }
-            // Calls that began before the ejection say nothing new.
+            // Ignore calls that started before the ejection.
             if (ejected && !trial) {
                 return false;
             }

@@ -4,7 +4,7 @@ import io.mainstay.client.Instance;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// An instance that was chosen for one call. Tell what came of it once; what is told later is not heard.
+/// An instance picked for one call. Report the call's outcome once; later reports are ignored.
 public final class Pick implements AutoCloseable {
 
     private final LoadBalancer balancer;
@@ -35,7 +35,8 @@ public final class Pick implements AutoCloseable {
         }
     }
 
-    /// The call ended, and says nothing about the instance (the caller gave up).
+    /// Completes the call without judging the instance, for example because the caller cancelled
+    /// it.
     @Override
     public void close() {
         if (complete() && trial) {

@@ -4,27 +4,29 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.DoubleSupplier;
 
-/// Which of several instances gets the next call. Thread-safe.
+/// A load balancing algorithm: chooses the instance for the next call. Thread-safe.
 @FunctionalInterface
 public interface Policy {
 
-    /// @param members one or more, in order of instance id; not to be changed
-    /// @param key of the call, for policies that send equal keys to the same instance; may be empty
-    /// @return an index of `members`
+    /// @param members at least one, sorted by instance id; must not be modified
+    /// @param key the call's affinity key, for policies that send equal keys to the same instance;
+    ///     may be empty
+    /// @return an index into `members`
     int choose(Member[] members, String key);
 
-    /// One after the other.
+    /// Chooses the instances in rotation.
     static Policy roundRobin() {
         AtomicInteger next = new AtomicInteger();
         return (members, key) -> Math.floorMod(next.getAndIncrement(), members.length);
     }
 
-    /// By chance, in proportion to the weights; an instance of weight 0 gets nothing while another one has more.
+    /// Chooses randomly, in proportion to the weights. An instance with weight 0 gets no calls
+    /// unless all weights are 0.
     static Policy weighted() {
         return weighted(() -> ThreadLocalRandom.current().nextDouble());
     }
 
-    /// @param random uniform, from 0 inclusive to 1
+    /// @param random supplies uniform values from 0 (inclusive) to 1 (exclusive)
     static Policy weighted(DoubleSupplier random) {
         return (members, key) -> {
             long total = 0;
@@ -45,13 +47,15 @@ public interface Policy {
         };
     }
 
-    /// Of two instances by chance the one with fewer calls in flight for its weight. Two are enough to avoid the busy ones, and callers that do
-    /// not know of each other do not all choose the same ("The Power of Two Choices in Randomized Load Balancing", Mitzenmacher 2001).
+    /// Samples two instances at random and chooses the one with fewer calls in flight relative to
+    /// its weight. Two samples are enough to avoid busy instances, and independent callers do not
+    /// all choose the same one ("The Power of Two Choices in Randomized Load Balancing",
+    /// Mitzenmacher 2001).
     static Policy leastRequests() {
         return leastRequests(() -> ThreadLocalRandom.current().nextDouble());
     }
 
-    /// @param random uniform, from 0 inclusive to 1
+    /// @param random supplies uniform values from 0 (inclusive) to 1 (exclusive)
     static Policy leastRequests(DoubleSupplier random) {
         return (members, key) -> {
             if (members.length == 1) {
@@ -62,15 +66,16 @@ public interface Policy {
             if (other >= one) {
                 other++;
             }
-            // (inFlight + 1) / weight, without the division.
+            // Compares (inFlight + 1) / weight without dividing.
             long left = (members[one].inFlight() + 1L) * members[other].instance().weight();
             long right = (members[other].inFlight() + 1L) * members[one].instance().weight();
             return left <= right ? one : other;
         };
     }
 
-    /// Equal keys to the same instance; if one goes, only its keys move, and they spread over the others. Weighted rendezvous hashing
-    /// ("A Name-Based Mapping Scheme for Rendezvous", Thaler and Ravishankar 1996): each choice looks at every instance.
+    /// Sends equal keys to the same instance. If an instance is removed, only its keys move, and
+    /// they spread over the others. Uses weighted rendezvous hashing ("A Name-Based Mapping Scheme
+    /// for Rendezvous", Thaler and Ravishankar 1996), so each choice scans all instances.
     static Policy consistentHash() {
         return (members, key) -> {
             long keyHash = StableHash.of(key);

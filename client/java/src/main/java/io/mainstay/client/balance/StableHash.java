@@ -1,11 +1,12 @@
 package io.mainstay.client.balance;
 
-/// 64 bits of a text, the same in every process.
+/// A 64-bit string hash that is the same in every process.
 final class StableHash {
 
     private StableHash() {}
 
-    /// FNV-1a over the characters, then mixed: FNV alone leaves the upper bits of short texts alike.
+    /// FNV-1a over the characters, followed by a mix, because FNV alone gives short strings similar
+    /// upper bits.
     static long of(String text) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < text.length(); i++) {
@@ -21,7 +22,7 @@ final class StableHash {
         return mixed ^ (mixed >>> 31);
     }
 
-    /// Between 0 and 1, neither of them.
+    /// Maps a hash to the open interval (0, 1).
     static double toUnitInterval(long hash) {
         return ((hash >>> 11) + 0.5) * 0x1.0p-53;
     }

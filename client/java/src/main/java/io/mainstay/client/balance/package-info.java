@@ -1,5 +1,5 @@
-/// Choosing among the instances of a service, and learning from what came of it. Begin with
-/// [io.mainstay.client.balance.LoadBalancer].
+/// Client-side load balancing over the instances of a service, with ejection of failing instances.
+/// Start with [io.mainstay.client.balance.LoadBalancer].
 @NullMarked
 package io.mainstay.client.balance;
 

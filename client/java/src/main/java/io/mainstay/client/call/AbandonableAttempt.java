@@ -11,7 +11,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// An attempt on a thread of its own, which its caller can leave. What it brings afterwards is closed, and its thread is interrupted.
+/// An attempt that runs on its own thread, so that the caller can abandon it. Abandoning interrupts
+/// the thread and closes any late response.
 final class AbandonableAttempt<T> implements Runnable {
 
     private final Attempt<T> attempt;
@@ -25,7 +26,7 @@ final class AbandonableAttempt<T> implements Runnable {
         this.call = call;
     }
 
-    /// @param maxMs for the caller to wait; 0: for ever
+    /// @param maxMs the caller's timeout; 0 for none
     static <T> T run(
             Attempt<T> attempt, String service, long maxMs, GuardedCall call, Executor executor)
             throws IOException {
@@ -64,22 +65,22 @@ final class AbandonableAttempt<T> implements Runnable {
         if (runner != null) {
             runner.interrupt();
         } else if (outcome.isDone() && !outcome.isCompletedExceptionally()) {
-            // It came at the last moment.
+            // The response arrived just as the caller abandoned the attempt.
             closeQuietly(outcome.join());
         }
     }
 
-    /// @return `false`: the caller is gone before it began
+    /// @return `false` if the attempt was abandoned before it started
     private synchronized boolean tryStart() {
         runner = abandoned ? null : Thread.currentThread();
         return !abandoned;
     }
 
-    /// @return `false`: nobody takes what came of it
+    /// @return `false` if the attempt was abandoned, so its result is discarded
     private synchronized boolean finish() {
         runner = null;
         if (abandoned) {
-            // The interruption was for this attempt, not for the thread's next one.
+            // Clear the interrupt: it was meant for this attempt, not for the thread's next task.
             Thread.interrupted();
         }
         return !abandoned;
@@ -96,7 +97,7 @@ final class AbandonableAttempt<T> implements Runnable {
         }
     }
 
-    @SuppressWarnings("PMD.AvoidCatchingThrowable") // The caller gets it, whatever it is.
+    @SuppressWarnings("PMD.AvoidCatchingThrowable") // Every throwable is handed to the caller.
     private void runAndComplete() {
         T response;
         try {
@@ -116,13 +117,13 @@ final class AbandonableAttempt<T> implements Runnable {
     }
 
     @SuppressWarnings(
-            "EmptyCatch") // Its connection is closed in any case, and nobody waits for it.
+            "EmptyCatch") // The connection is closed regardless, and no caller is waiting for the response.
     static void closeQuietly(@Nullable Object response) {
         if (response instanceof AutoCloseable closeable) {
             try {
                 closeable.close();
             } catch (Exception ignored) {
-                // As above.
+                // See the comment on the method.
             }
         }
     }

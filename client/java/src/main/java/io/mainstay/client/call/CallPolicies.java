@@ -20,8 +20,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// The policies of services, read from a node and again every few seconds: a change of a route holds for calls within that time. While no node answers, the last ones stay.
-/// Thread-safe; never blocks.
+/// Caches the call policies of services and refreshes them periodically from a node. A route change
+/// applies to calls within one refresh interval. While the node is unreachable, the cached policies
+/// stay in effect. Thread-safe; never blocks.
 public final class CallPolicies implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallPolicies.class);
@@ -55,13 +56,14 @@ public final class CallPolicies implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /// @param node address of its admin API, `http://localhost:8700`
-    /// @param refreshInterval how often what is known is read again
+    /// @param node the address of the node's admin API, such as `http://localhost:8700`
+    /// @param refreshInterval the delay between refreshes of the cached policies
     public static CallPolicies of(URI node, Credentials credentials, Duration refreshInterval) {
         return new CallPolicies(node, credentials, refreshInterval);
     }
 
-    /// What is known; [CallPolicy#NONE] for a service that was never asked for, until the node has answered.
+    /// Returns the cached policy. The first lookup of a service starts a fetch; the result is
+    /// [CallPolicy#NONE] until the node responds.
     public CallPolicy of(String service) {
         String name = service.toLowerCase(Locale.ROOT);
         CallPolicy policy = policies.get(name);

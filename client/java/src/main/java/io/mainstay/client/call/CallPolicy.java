@@ -10,22 +10,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// How calls to one service are made, as its route in the gateway says.
+/// The timeouts, retries, bulkhead, circuit breaker and fallback for calls to one service, as
+/// configured on its gateway route.
 ///
-/// @param totalMs for all attempts together; 0: for ever
-/// @param connectMs for a connection, and `answerMs` for the head of an answer, in each attempt; 0: for ever
-/// @param retries beside the first attempt
-/// @param statuses answers that are tried again, as numbers or by their first digit: `503`, `5`
-/// @param methods that may be repeated
-/// @param pauseMs before the first retry; each further one is `factor` times longer, up to `mostPauseMs`
-/// @param retryPercent of all calls that may be sent again; 0: all
-/// @param mostRunning calls at once; 0: any number
-/// @param mostWaiting for a place, up to `waitMs`
-/// @param failures answers that count as failures, written as `statuses` are
-/// @param window of the circuit breaker, in calls; 0: there is none
-/// @param least calls before it judges
-/// @param failurePercent from which on it opens, for `openMs`
-/// @param fallback what is answered where the service fails; `null`: the failure is told
+/// @param totalMs the timeout for all attempts together; 0 for none
+/// @param connectMs the connect timeout of each attempt; 0 for none
+/// @param answerMs the timeout for the response headers of each attempt; 0 for none
+/// @param retries the max number of retries after the first attempt
+/// @param statuses the statuses to retry, as a code (`503`) or a first digit (`5`)
+/// @param methods the HTTP methods that may be retried
+/// @param pauseMs the backoff before the first retry
+/// @param mostPauseMs the max backoff
+/// @param factor the multiplier applied to the backoff for each further retry
+/// @param retryPercent the retry budget, as a percentage of all calls; 0 for unlimited
+/// @param mostRunning the max number of concurrent calls; 0 for unlimited
+/// @param mostWaiting the max number of calls that wait for a bulkhead permit
+/// @param waitMs the max wait for a bulkhead permit
+/// @param failures the statuses that count as failures, in the format of `statuses`
+/// @param window the circuit breaker's sliding window, in calls; 0 disables the breaker
+/// @param least the min number of calls before the breaker can open
+/// @param failurePercent the failure rate at which the breaker opens
+/// @param openMs the time for which the breaker stays open
+/// @param fallback the response to use when the service fails; `null` to propagate the failure
 public record CallPolicy(
         long totalMs,
         long connectMs,
@@ -47,14 +53,14 @@ public record CallPolicy(
         long openMs,
         @Nullable Fallback fallback) {
 
-    /// An answer that the route has for times when the service has none.
+    /// The route's static response for calls that fail.
     ///
-    /// @param type of its body, as `Content-Type`
+    /// @param type the `Content-Type` of the body
     public record Fallback(int status, String type, String body) {}
 
     private static final Set<String> SERVER_ERRORS = Set.of("5");
 
-    /// Calls are made as they are.
+    /// The empty policy: no timeouts, retries or limits.
     public static final CallPolicy NONE =
             new CallPolicy(
                     0,
@@ -77,7 +83,8 @@ public record CallPolicy(
                     0,
                     null);
 
-    /// @param json a flat object of numbers and texts, as the node answers; what it does not say is as in [#NONE]
+    /// @param json the node's response, a flat object of numbers and strings; missing fields get
+    ///     the values of [#NONE]
     static CallPolicy of(String json) {
         return new CallPolicy(
                 number(json, "totalMs"),
@@ -140,7 +147,7 @@ public record CallPolicy(
         return matchesStatus(statuses, status);
     }
 
-    /// Whether an answer counts as a failure of the service.
+    /// Whether a response with this status counts as a failure of the service.
     public boolean isFailure(int status) {
         return matchesStatus(failures, status);
     }
@@ -150,7 +157,7 @@ public record CallPolicy(
                 || patterns.contains(Integer.toString(status / 100));
     }
 
-    /// @param retry 1 for the first
+    /// @param retry the number of the retry, starting at 1
     long pauseMs(int retry) {
         return (long) Math.min(mostPauseMs, pauseMs * Math.pow(factor, retry - 1));
     }

@@ -2,7 +2,8 @@ package io.mainstay.client.call;
 
 import java.io.IOException;
 
-/// A call that was not made, since the service is left alone or has no place.
+/// Signals that a call was rejected without being sent: the circuit breaker is open, the bulkhead
+/// is full, or the deadline has passed.
 public final class CallRefusedException extends IOException {
 
     private static final long serialVersionUID = 1;

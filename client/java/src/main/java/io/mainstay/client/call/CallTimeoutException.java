@@ -2,7 +2,8 @@ package io.mainstay.client.call;
 
 import java.io.InterruptedIOException;
 
-/// A call that was left, since the time of its policy is over. The service may have heard of it.
+/// Signals that a call was abandoned because its policy's timeout elapsed. The service may have
+/// received the request.
 public final class CallTimeoutException extends InterruptedIOException {
 
     private static final long serialVersionUID = 1;

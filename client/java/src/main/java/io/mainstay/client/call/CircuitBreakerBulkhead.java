@@ -9,10 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// What this process knows of one service: calls under way, the last outcomes, and how many may be sent again. Thread-safe; never blocks.
+/// This process's bulkhead, circuit breaker and retry budget for one service. Thread-safe; never
+/// blocks.
 final class CircuitBreakerBulkhead {
 
-    /// Calls at once to a service whose policy says no number, where each has a thread.
+    /// Max concurrent calls when each call has its own thread and the policy sets no limit.
     static final int MAX_THREADS = 256;
 
     private static final int CREDITS_PER_RETRY = 100;
@@ -22,7 +23,7 @@ final class CircuitBreakerBulkhead {
     private int running;
     private int credit = MAX_CREDIT;
 
-    /// Who waits for a place, in their order; some may have given up.
+    /// Calls waiting for a permit, in FIFO order. Some may have been cancelled or timed out.
     private final Deque<Waiter> waiting = new ArrayDeque<>();
 
     private final BitSet failures = new BitSet();
@@ -34,17 +35,17 @@ final class CircuitBreakerBulkhead {
 
     private record Waiter(CompletableFuture<GuardedCall> permit, Supplier<GuardedCall> call) {}
 
-    /// @param threadPerCall whether each call has one of its own
+    /// @param threadPerCall whether each call runs on its own thread
     CircuitBreakerBulkhead(boolean threadPerCall) {
         this.threadPerCall = threadPerCall;
     }
 
-    /// @return 0: any number
+    /// @return 0 for unlimited
     private int maxConcurrentCalls(CallPolicy policy) {
         return policy.mostRunning() == 0 && threadPerCall ? MAX_THREADS : policy.mostRunning();
     }
 
-    /// A place for `call`, at once or when one is free.
+    /// Acquires a permit for `call`, immediately or when one is released.
     synchronized CompletableFuture<GuardedCall> acquire(
             String service, CallPolicy policy, Supplier<GuardedCall> call) {
         credit = Math.min(MAX_CREDIT, credit + policy.retryPercent());
@@ -68,7 +69,7 @@ final class CircuitBreakerBulkhead {
         return permit;
     }
 
-    /// The place is for the next one. What that does with it is done outside of the lock.
+    /// Releases a permit to the next waiter. The waiter's continuation runs outside the lock.
     void release(CallPolicy policy) {
         synchronized (this) {
             running--;
@@ -91,7 +92,7 @@ final class CircuitBreakerBulkhead {
         return waiter;
     }
 
-    /// Whether another attempt is within the budget; then it counts.
+    /// Charges one retry to the budget. Returns false if the budget is exhausted.
     synchronized boolean tryConsumeRetryBudget(CallPolicy policy) {
         if (policy.retryPercent() == 0) {
             return true;
@@ -101,9 +102,10 @@ final class CircuitBreakerBulkhead {
         return enough;
     }
 
-    /// Lets an attempt through unless the circuit is open. Once its time is over one call tries.
+    /// Admits an attempt unless the circuit is open. After the open period, admits one trial call
+    /// (half-open).
     ///
-    /// @return whether this is the one
+    /// @return whether this attempt is the trial call
     synchronized boolean admitAttempt(String service, CallPolicy policy) throws CallRefusedException {
         if (policy.window() == 0 || !open) {
             return false;
@@ -116,12 +118,12 @@ final class CircuitBreakerBulkhead {
         return true;
     }
 
-    /// Nobody knows what came of the one that tried.
+    /// Allows another trial call, because the outcome of the current one is unknown.
     synchronized void cancelTrial() {
         trialInFlight = false;
     }
 
-    /// @param trial whether it is the one that [#admitAttempt] let through an open circuit
+    /// @param trial whether [#admitAttempt] admitted this attempt as the trial call
     synchronized void recordOutcome(CallPolicy policy, boolean success, boolean trial) {
         int window = policy.window();
         trialInFlight &= !trial;

@@ -5,18 +5,20 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// One call under the policy of its service, for callers that make its attempts themselves. It has one of the service's places until it is closed.
+/// One call under its service's policy, for callers that run the attempts themselves. It holds one
+/// of the service's bulkhead permits until it is closed.
 ///
 /// ```java
-/// long mostMs = call.begin();              // CallRefusedException: the service is left alone
+/// long timeoutMs = call.begin();          // CallRefusedException if the circuit breaker is open
 /// send(request, call.headers());
-/// long pauseMs = call.answered(status);    // or failed(): once more after that time, unless it is NO_MORE
+/// long backoffMs = call.answered(status); // or failed(); retry after this delay unless it is NO_MORE
 /// ```
 ///
-/// One thread after the other may use it.
+/// May be passed between threads, but not used concurrently.
 public final class GuardedCall implements AutoCloseable {
 
-    /// What came of the last attempt counts.
+    /// Returned instead of a backoff when there is no retry: the outcome of the last attempt is
+    /// final.
     public static final long NO_MORE = -1;
 
     private static final long UNBOUNDED = Long.MAX_VALUE;
@@ -28,7 +30,8 @@ public final class GuardedCall implements AutoCloseable {
     private final ServedRequest served;
     private final long startNanos;
 
-    /// The call itself, and threads of its attempts: one that was left may hang.
+    /// One reference for the call, and one for each attempt's thread, because an abandoned attempt
+    /// may hang.
     private final AtomicInteger refCount = new AtomicInteger(1);
 
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -36,7 +39,7 @@ public final class GuardedCall implements AutoCloseable {
     private volatile int attempts;
     private volatile boolean trial;
 
-    /// @param served request that the call is made for
+    /// @param served the incoming request on whose behalf the call is made
     GuardedCall(
             String service,
             String method,
@@ -56,10 +59,11 @@ public final class GuardedCall implements AutoCloseable {
         return policy;
     }
 
-    /// Another attempt begins.
+    /// Starts the next attempt.
     ///
-    /// @return how long it may take until its answer begins, in milliseconds; 0: for ever
-    /// @throws CallRefusedException if the service is left alone, or nobody waits for the answer any more
+    /// @return the max wait for the start of the response, in milliseconds; 0 for no limit
+    /// @throws CallRefusedException if the circuit breaker is open, or the incoming request's
+    ///     deadline has passed
     public long begin() throws CallRefusedException {
         if (served.leftMs() <= 0) {
             throw new CallRefusedException(
@@ -72,16 +76,17 @@ public final class GuardedCall implements AutoCloseable {
         return maxMs == UNBOUNDED ? 0 : Math.max(1, maxMs);
     }
 
-    /// For all that is still to come; [#UNBOUNDED]: nothing bounds it.
+    /// Returns the time left for all remaining attempts, or [#UNBOUNDED].
     private long remainingMs() {
         return Math.min(
                 served.leftMs(), policy.totalMs() == 0 ? UNBOUNDED : policy.totalMs() - elapsedMs());
     }
 
-    /// What the service must be told with the present attempt: how long there is somebody who waits, and whether the request comes again. So it does not work for nobody, and does not
-    /// repeat its own calls where this one is repeated.
+    /// Returns the headers to send with the current attempt: the time left until the deadline and,
+    /// on a retry, the attempt number. They let the service skip work after the deadline, and stop
+    /// it from retrying its own calls when this one is a retry.
     ///
-    /// @return headers of HTTP by their names
+    /// @return HTTP header values by name
     public Map<String, String> headers() {
         Map<String, String> headers = new LinkedHashMap<>();
         long remainingMs = remainingMs();
@@ -95,15 +100,17 @@ public final class GuardedCall implements AutoCloseable {
         return headers;
     }
 
-    /// @return milliseconds until the next attempt, or [#NO_MORE]
+    /// Records the response to the current attempt.
+    ///
+    /// @return the backoff before the next attempt in milliseconds, or [#NO_MORE]
     public long answered(int status) {
         recordOutcome(!policy.isFailure(status));
         return policy.isRetryable(status) ? nextRetryDelayMs() : NO_MORE;
     }
 
-    /// No answer came.
+    /// Records that the current attempt got no response.
     ///
-    /// @return milliseconds until the next attempt, or [#NO_MORE]
+    /// @return the backoff before the next attempt in milliseconds, or [#NO_MORE]
     public long failed() {
         recordOutcome(false);
         return nextRetryDelayMs();
@@ -116,8 +123,8 @@ public final class GuardedCall implements AutoCloseable {
 
     private long nextRetryDelayMs() {
         long pauseMs = policy.pauseMs(attempts);
-        // Whoever has sent the served request again will do so once more: retries in a row would
-        // multiply.
+        // If the incoming request is itself a retry, leave retrying to its sender: nested retries
+        // would multiply.
         return served.attempt() > 1
                         || attempts > policy.retries()
                         || !policy.isRetryable(method)
@@ -131,7 +138,8 @@ public final class GuardedCall implements AutoCloseable {
         return (System.nanoTime() - startNanos) / 1_000_000;
     }
 
-    /// A thread works for the call: the place is taken until it calls [#release], also if the call has been closed.
+    /// Keeps the bulkhead permit for an attempt's thread until that thread calls [#release], even
+    /// if the call is closed first.
     void retain() {
         refCount.incrementAndGet();
     }
@@ -146,7 +154,7 @@ public final class GuardedCall implements AutoCloseable {
     public void close() {
         if (closed.compareAndSet(false, true)) {
             if (trial) {
-                // Nobody knows how the attempt has ended.
+                // The outcome of the trial attempt is unknown.
                 trial = false;
                 state.cancelTrial();
             }

@@ -15,15 +15,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
-/// Makes calls to services as the gateway makes them: again if that may help, not to one that fails all the time, and so many at once. Thread-safe.
+/// Calls services with the same retries, circuit breaker and bulkhead as the gateway. Thread-safe.
 ///
 /// ```java
 /// GuardedCalls calls = new GuardedCalls(policies::of);
-/// Answer answer = calls.call("orders", "GET", () -> http.get(balancer.pick("orders"), GuardedCalls.headers()), Answer::status);
+/// Response response = calls.call("orders", "GET", () -> http.get(balancer.pick("orders"), GuardedCalls.headers()), Response::status);
 /// ```
 public final class GuardedCalls {
 
-    /// One attempt; each should choose an instance anew.
+    /// One attempt of a call. Each attempt should pick an instance again.
     public interface Attempt<T> {
         T run() throws IOException;
     }
@@ -35,19 +35,20 @@ public final class GuardedCalls {
     private final @Nullable Executor executor;
     private final Map<String, CircuitBreakerBulkhead> states = new ConcurrentHashMap<>();
 
-    /// Attempts run on the caller's thread, which waits as long as they take.
+    /// Runs attempts on the caller's thread, which blocks for as long as they take.
     ///
-    /// @param policies by the name of a service; asked for each call, so a change holds at once
+    /// @param policies returns the policy for a service name; invoked for every call, so changes
+    ///     apply immediately
     public GuardedCalls(Function<String, CallPolicy> policies) {
         this(policies, null);
     }
 
-    /// Attempts run on threads of their own and are left when their time is over: the caller goes
-    /// on with a [CallTimeoutException]. A thread that hangs keeps its place among the calls to its
-    /// service, so those never take more threads than the policy has places
-    /// ([CircuitBreakerBulkhead#MAX_THREADS] where it says none).
+    /// Runs attempts on separate threads. When an attempt times out, it is abandoned and the caller
+    /// gets a [CallTimeoutException]. A hung thread keeps its bulkhead permit, so calls to a
+    /// service never use more threads than the policy has permits
+    /// ([CircuitBreakerBulkhead#MAX_THREADS] if it sets no limit).
     ///
-    /// @param executor should make as many as are needed, as a cached pool does
+    /// @param executor should create threads on demand, like a cached thread pool
     public GuardedCalls(Function<String, CallPolicy> policies, @Nullable Executor executor) {
         this.policies = policies;
         this.executor = executor;
@@ -57,17 +58,20 @@ public final class GuardedCalls {
         return policies.apply(service);
     }
 
-    /// Headers for the attempt that runs on this thread ([GuardedCall#headers]); none where none runs.
+    /// Returns the headers for the attempt running on this thread (see [GuardedCall#headers]), or
+    /// an empty map if there is none.
     public static Map<String, String> headers() {
         GuardedCall running = CURRENT_CALL.get();
         return running == null ? Map.of() : running.headers();
     }
 
-    /// A place for one call, without a thread that waits for it.
+    /// Acquires a bulkhead permit for one call, without blocking a thread.
     ///
-    /// @param method of HTTP: whether the call may be repeated
-    /// @param served request that the call is made for, [ServedRequest#current] or that of another thread
-    /// @return to be closed; or it fails with a [CallRefusedException]. Who no longer wants it cancels it
+    /// @param method the HTTP method, which determines whether the call may be retried
+    /// @param served the incoming request on whose behalf the call is made:
+    ///     [ServedRequest#current], or one from another thread
+    /// @return the call, which must be closed. The future fails with [CallRefusedException] if no
+    ///     permit is available. Cancel it to stop waiting
     public CompletableFuture<GuardedCall> enter(
             String service, String method, ServedRequest served) {
         CallPolicy policy = policies.apply(service);
@@ -91,12 +95,14 @@ public final class GuardedCalls {
         }
     }
 
-    /// Blocks until there is an answer. The request that the calling thread serves bounds the call ([ServedRequest]).
+    /// Makes a call and blocks until it completes. The deadline of the incoming request on the
+    /// calling thread also applies (see [ServedRequest]).
     ///
-    /// @param method of HTTP: whether the call may be repeated
-    /// @param status of an answer: whether it is a failure, and worth another attempt
-    /// @throws CallRefusedException if it was not made
-    /// @throws IOException that of the last attempt
+    /// @param method the HTTP method, which determines whether the call may be retried
+    /// @param status extracts the HTTP status of a response, which determines whether it is a
+    ///     failure and is retried
+    /// @throws CallRefusedException if the call was rejected without being sent
+    /// @throws IOException the failure of the last attempt
     public <T> T call(String service, String method, Attempt<T> attempt, ToIntFunction<T> status)
             throws IOException {
         try (GuardedCall call = awaitPermit(enter(service, method, ServedRequest.current()))) {
@@ -129,9 +135,10 @@ public final class GuardedCalls {
         }
     }
 
-    /// The same, with what the policy has for times when the service has no answer ([CallPolicy#fallback]).
+    /// Makes a call like the other overload, but returns the policy's fallback if the call fails
+    /// (see [CallPolicy#fallback]).
     ///
-    /// @param fallback makes an answer of it
+    /// @param fallback converts the policy's fallback to a response
     public <T> T call(
             String service,
             String method,

@@ -4,24 +4,26 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.UnaryOperator;
 
-/// A request that this process answers, as far as it bounds the calls which are made for it: how long its caller still waits, and whether it was sent before.
+/// The deadline and attempt number of an incoming request. They limit the outgoing calls that this
+/// process makes on the request's behalf.
 ///
 /// ```java
 /// try (ServedRequest.Scope scope = ServedRequest.of(exchange.getRequestHeaders()::getFirst).serve()) {
-///     answer(exchange); // calls of GuardedCalls on this thread are bounded
+///     handle(exchange); // GuardedCalls on this thread respect the deadline
 /// }
 /// ```
 ///
-/// Times count from the moment at which the request is read: no clocks are compared. Immutable.
+/// The deadline is relative to the moment at which the request is read, so clock skew between
+/// machines does not matter. Immutable.
 public final class ServedRequest {
 
-    /// Header with the milliseconds for which the caller still waits.
+    /// The header that carries the time left until the caller's deadline, in milliseconds.
     public static final String TIME_LEFT = "X-Time-Left-Ms";
 
-    /// Header with the number of times that a request was sent; absent on the first one.
+    /// The header that carries the attempt number; absent on the first attempt.
     public static final String ATTEMPT = "X-Attempt";
 
-    /// Nobody waits, or the caller has said nothing.
+    /// No incoming request, or one without a deadline and an attempt number.
     public static final ServedRequest NONE = new ServedRequest(0, 0, 1);
 
     private static final ThreadLocal<ServedRequest> CURRENT = ThreadLocal.withInitial(() -> NONE);
@@ -30,7 +32,8 @@ public final class ServedRequest {
     private final long maxMs;
     private final int attempt;
 
-    /// Ends what [#serve] has begun. To be closed by the same thread.
+    /// Restores the thread's previous request when closed. Must be closed by the thread that called
+    /// [#serve].
     public interface Scope extends AutoCloseable {
         @Override
         void close();
@@ -42,9 +45,10 @@ public final class ServedRequest {
         this.attempt = attempt;
     }
 
-    /// Reads what the caller says, at the moment at which its request has come. What is no number counts as not said.
+    /// Reads the deadline and the attempt number from the headers. Call it as soon as the request
+    /// arrives. Non-numeric values are ignored.
     ///
-    /// @param headers value of a header by its name, `null` if it is absent
+    /// @param headers returns a header's value by name, or `null` if it is absent
     public static ServedRequest of(UnaryOperator<@Nullable String> headers) {
         int maxMs = parseOrZero(headers.apply(TIME_LEFT));
         int attempt = parseOrZero(headers.apply(ATTEMPT));
@@ -57,12 +61,12 @@ public final class ServedRequest {
         return text != null && text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
     }
 
-    /// The request that this thread serves; [#NONE]: it serves none.
+    /// Returns the request that this thread is serving, or [#NONE].
     public static ServedRequest current() {
         return CURRENT.get();
     }
 
-    /// From now on this thread serves the request, until the scope is closed.
+    /// Makes this the current request of the calling thread until the scope is closed.
     public Scope serve() {
         ServedRequest previous = CURRENT.get();
         CURRENT.set(this);
@@ -75,12 +79,13 @@ public final class ServedRequest {
         };
     }
 
-    /// How long the caller still waits, in milliseconds; [Long#MAX_VALUE]: it did not say; 0 and less: no more.
+    /// Returns the milliseconds left until the caller's deadline: [Long#MAX_VALUE] if there is no
+    /// deadline, and 0 or less if it has passed.
     public long leftMs() {
         return maxMs == 0 ? Long.MAX_VALUE : maxMs - (System.nanoTime() - receivedNanos) / 1_000_000;
     }
 
-    /// How often the request was sent, by whoever sent it again; 1: once.
+    /// Returns the attempt number, starting at 1. It includes retries by any upstream caller.
     public int attempt() {
         return attempt;
     }

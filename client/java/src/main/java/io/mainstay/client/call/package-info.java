@@ -1,4 +1,5 @@
-/// Calls to other services under the policy that the gateway's routes have for them: retries, circuit breakers, bulkheads. Start with [GuardedCalls].
+/// Applies the policies of gateway routes (retries, circuit breakers, bulkheads) to direct calls
+/// between services. Start with [GuardedCalls].
 @NullMarked
 package io.mainstay.client.call;
 

@@ -8,13 +8,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// The thread on which listeners of the application run, so that a slow one does not hold up beats.
+/// Runs the application's listeners on a separate thread, so that a slow listener does not delay
+/// heartbeats.
 public final class Callbacks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
 
     private static final long CLOSE_TIMEOUT_MS = 1_000;
 
-    /// Set on the thread itself: a listener may close the client.
+    /// Set on the callback thread, because a listener may close the client.
     private static final ThreadLocal<Boolean> IS_CALLBACK_THREAD = new ThreadLocal<>();
 
     private final ThreadPoolExecutor executor =
@@ -46,7 +47,7 @@ public final class Callbacks implements AutoCloseable {
         }
     }
 
-    /// Runs what waits, for at most `CLOSE_MS`.
+    /// Runs the queued callbacks, waiting at most `CLOSE_TIMEOUT_MS`.
     @Override
     public void close() {
         executor.shutdown();

@@ -25,7 +25,8 @@ import java.util.Set;
 
 import javax.net.ssl.SSLException;
 
-/// grpc-java, one channel for each try: when to try again is decided here, not by the channel.
+/// A [Transport] on grpc-java. Each connection attempt gets a new channel, so that the client
+/// controls reconnects instead of gRPC.
 public final class GrpcTransport implements Transport {
 
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -39,7 +40,7 @@ public final class GrpcTransport implements Transport {
                     .setResponseMarshaller(new MessageMarshaller<>(ServerFrame.parser()))
                     .build();
 
-    /// A full view of a large service is one frame.
+    /// The full view of a large service arrives as one frame.
     private static final int MAX_FRAME_BYTES = 64 << 20;
 
     private static final int CONNECT_TIMEOUT_MS = 5_000;
@@ -86,7 +87,7 @@ public final class GrpcTransport implements Transport {
                 return new NoOpStream();
             }
         }
-        // Asked before there is a channel: the application's supplier may throw.
+        // Read before the channel is created, because the application's token supplier may throw.
         String header = credentials.header();
         GrpcStream stream = new GrpcStream(builder.build(), listener);
         open.add(stream);
@@ -94,7 +95,7 @@ public final class GrpcTransport implements Transport {
         return stream;
     }
 
-    /// The brackets of an IPv6 address are quoted.
+    /// Builds the gRPC target URI, escaping the brackets of an IPv6 address.
     static String target(String address) {
         try {
             return new URI("dns", "", "/" + address, null).toString();
@@ -108,7 +109,7 @@ public final class GrpcTransport implements Transport {
         Set.copyOf(open).forEach(GrpcStream::abandon);
     }
 
-    /// For tests.
+    /// Visible for tests.
     int openStreams() {
         return open.size();
     }

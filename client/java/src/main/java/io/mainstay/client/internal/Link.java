@@ -28,10 +28,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Keeps one stream to one of the nodes: connects, greets, beats, notices that the other side or this process itself stood still, and comes back.
+/// Maintains one stream to one node: connects, performs the handshake, sends heartbeats, detects an
+/// unresponsive node or a pause of this process, and reconnects.
 ///
-/// A node that was not heard for a third of the lease is asked with the next beat; one that was not heard for the whole lease, though asked, is
-/// given up. So a half-open connection is found within about a lease, whatever TCP thinks of it.
+/// After a third of the lease without a frame from the node, the next heartbeat requests a response
+/// (a ping). After a whole lease without a frame, the client drops the connection. A half-open
+/// connection is therefore detected within about one lease, independently of TCP.
 public final class Link {
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
 
@@ -42,7 +44,8 @@ public final class Link {
 
     private static final long RECONNECT_BACKOFF_MS = 100;
 
-    /// A password that is refused costs the node a hash each time.
+    /// Longer than the normal backoff, because each rejected password costs the node a hash
+    /// computation.
     private static final long REJECTED_BACKOFF_MS = 1_000;
 
     private static final long REJECTED_MAX_BACKOFF_MS = 30_000;
@@ -101,7 +104,7 @@ public final class Link {
                         Phase.CONNECTING, options.addresses().get(0), loop.wallMs(), 0, 0, "");
     }
 
-    /// Any thread, as the others that are public.
+    /// Can be called from any thread, like all public methods of this class.
     public void start() {
         loop.execute(
                 () -> {
@@ -127,7 +130,7 @@ public final class Link {
         return subscriptions.views();
     }
 
-    /// Names of the services that have instances; fails while no node is connected.
+    /// Lists the names of the services that have instances. Fails while no node is connected.
     public CompletableFuture<List<String>> services() {
         CompletableFuture<List<String>> response = new CompletableFuture<>();
         loop.execute(
@@ -154,7 +157,8 @@ public final class Link {
         return done;
     }
 
-    /// Says goodbye; done when the stream has ended, or 2 s later: it is ended then.
+    /// Closes the stream gracefully. Completes when the node has closed its side, or after 2 s,
+    /// when the stream is closed by force.
     public CompletableFuture<Void> finish() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         loop.execute(
@@ -162,7 +166,7 @@ public final class Link {
                     cache.flush();
                     Transport.Stream current = stream;
                     boolean connected = state.connected();
-                    // Nothing is said after the goodbye.
+                    // No frames are sent after the half-close.
                     stream = null;
                     generation++;
                     cancelTimer.run();
@@ -203,8 +207,8 @@ public final class Link {
         try {
             opened = transport.open(target, new StreamListener(now));
         } catch (RuntimeException e) {
-            // What the application gave, credentials or an address, is of no use now; it may be
-            // later.
+            // The application's credentials or address are unusable now, but may work on a later
+            // attempt.
             onConnectionLost(false, "Cannot open the connection: " + e);
             return;
         }
@@ -273,7 +277,7 @@ public final class Link {
                     subscriptions.onViewsConfirmed();
                 }
             }
-            // A node that is newer says what this client has no use for.
+            // Ignore unknown frame types from a newer node.
             case FRAME_NOT_SET -> {}
         }
     }
@@ -305,7 +309,7 @@ public final class Link {
         registrations.onConnected(welcome.getResumed());
         subscriptions.onConnected(clusterId);
         int now = generation;
-        // Only a connection that lasts is a reason to come back fast after it.
+        // Reset the backoff only after the connection has proved stable.
         cancelTimer =
                 loop.schedule(
                         leaseMs,
@@ -345,11 +349,11 @@ public final class Link {
                         state.problem());
         ClientListener listener = options.listener();
         callbacks.run(() -> listener.onPause(Duration.ofMillis(ms)));
-        // What came during the pause is still to be read: the node's silence begins now.
+        // Frames that arrived during the pause are still unread, so restart the idle timer.
         lastReceivedNanos = loop.nanoTime();
         paused = true;
         subscriptions.onPause();
-        // Answers that were under way before say nothing.
+        // Responses to pings sent before the pause do not confirm the views.
         firstPingAfterPause = pingsSent + 1;
         if (state.connected()) {
             sendPing();
@@ -434,7 +438,8 @@ public final class Link {
         }
     }
 
-    /// What one try hears; what an earlier one still hears is not listened to.
+    /// Receives the events of one connection attempt, and ignores them once a newer attempt has
+    /// started.
     private final class StreamListener implements Transport.Listener {
         private final int streamGeneration;
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// One subscriber of a service in this process.
+/// One subscriber's [Subscription] to a service in this process.
 final class LocalSubscription implements Subscription {
 
     private final SubscriptionTracker tracker;
@@ -33,7 +33,7 @@ final class LocalSubscription implements Subscription {
         view = new ServiceView(service, 0, List.of(), Freshness.UNKNOWN, 0);
     }
 
-    /// On the loop.
+    /// Called on the event loop.
     void offer(ServiceView unfiltered) {
         view =
                 selector.equals(Selector.ALL)
@@ -70,7 +70,7 @@ final class LocalSubscription implements Subscription {
 
     @Override
     public ServiceView awaitKnown(Duration atMost) throws InterruptedException {
-        // Whether it came in time shows in the view.
+        // The view's freshness shows whether the wait timed out.
         boolean arrived = firstView.await(atMost.toMillis(), TimeUnit.MILLISECONDS);
         return arrived ? view : view();
     }
@@ -94,7 +94,8 @@ final class LocalSubscription implements Subscription {
         }
     }
 
-    /// A listener, and whether it is about to be told: what comes meanwhile is told with it.
+    /// A listener with at most one scheduled callback. Changes that arrive in the meantime are
+    /// merged into that callback.
     private final class CoalescingListener {
         private final Consumer<ServiceView> listener;
         private final AtomicBoolean scheduled = new AtomicBoolean();

@@ -1,19 +1,20 @@
 package io.mainstay.client.internal;
 
-/// The one thread of the client, and its time. Tests put their own in its place.
+/// The client's single-threaded event loop, with its clocks and randomness. Tests substitute a
+/// virtual one.
 public interface Loop {
 
     void execute(Runnable work);
 
-    /// @return ends it if it has not begun
+    /// @return an action that cancels the task if it has not started
     Runnable schedule(long delayMs, Runnable work);
 
-    /// Monotonic.
+    /// Returns monotonic time.
     long nanoTime();
 
-    /// Unix time; may jump.
+    /// Returns Unix time in ms, which may jump.
     long wallMs();
 
-    /// Of a uniform distribution from 0 (inclusive) to 1.
+    /// Returns a uniform random value from 0 (inclusive) to 1 (exclusive).
     double random();
 }

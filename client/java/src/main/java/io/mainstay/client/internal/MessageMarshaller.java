@@ -10,7 +10,8 @@ import io.grpc.Status;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 
-/// Messages of protobuf for grpc-java. Its own is not used: it would bring an application's protobuf in.
+/// Marshals protobuf messages for grpc-java. Replaces gRPC's own marshaller, which would pull in
+/// the application's version of protobuf.
 final class MessageMarshaller<T extends MessageLite> implements Marshaller<T> {
 
     private final Parser<T> parser;

@@ -2,10 +2,10 @@ package io.mainstay.client.internal;
 
 import java.util.concurrent.TimeUnit;
 
-/// Notices that the whole process stood still: a tick that comes much later than it should.
+/// Detects a pause of the whole process from a tick that runs much later than scheduled.
 ///
-/// Both clocks are read: the monotonic one stands still while a machine sleeps. A jump of the wall clock is taken for a pause, which costs one
-/// question to the node.
+/// Reads both clocks, because the monotonic clock stops while the machine is suspended. A wall
+/// clock jump also counts as a pause, which only costs one ping to the node.
 final class PauseDetector {
 
     private final Loop loop;
@@ -14,7 +14,7 @@ final class PauseDetector {
     private long lastNanos;
     private long lastWallMs;
 
-    /// @param toleranceMs lateness that is no pause
+    /// @param toleranceMs the max lateness that does not count as a pause
     PauseDetector(Loop loop, long toleranceMs) {
         this.loop = loop;
         this.toleranceMs = toleranceMs;
@@ -28,7 +28,7 @@ final class PauseDetector {
         lastWallMs = loop.wallMs();
     }
 
-    /// @return for how many ms the process stood still; 0 if it did not
+    /// @return the length of the pause in ms, or 0 if there was none
     long tick() {
         long byMonotonic = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - lastNanos);
         long byWall = loop.wallMs() - lastWallMs;

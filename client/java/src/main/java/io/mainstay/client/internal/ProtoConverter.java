@@ -9,12 +9,12 @@ import io.mainstay.registry.v1.Status;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/// Between the client's records and the protocol's messages.
+/// Converts between the client's records and protobuf messages.
 final class ProtoConverter {
 
     private ProtoConverter() {}
 
-    /// How a service is called on the wire.
+    /// Returns the service name as it is sent on the wire.
     static String service(String name) {
         return name.toUpperCase(Locale.ROOT);
     }
@@ -43,7 +43,7 @@ final class ProtoConverter {
 
     static Instance instance(io.mainstay.registry.v1.Instance message) {
         String ip = message.getIp().isBlank() ? message.getHost() : message.getIp();
-        // Clients of other protocols may have registered one without a host.
+        // Clients of other protocols may register an instance without a host.
         String host = !message.getHost().isBlank() ? message.getHost() : ip.isBlank() ? "unknown" : ip;
         return new Instance(
                 message.getService(),

@@ -1,7 +1,7 @@
 package io.mainstay.client.internal;
 
-/// How long to wait before the next try: doubles up to a bound, the half of it by chance, so that the clients of a node that
-/// comes back do not come at once.
+/// Exponential backoff with an upper bound. Half of each delay is random jitter, so that the
+/// clients of a restarted node do not all reconnect at once.
 final class ReconnectBackoff {
 
     private final Loop loop;

@@ -21,19 +21,20 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// What this process wants registered, and how far the node is with it.
+/// Tracks the desired registrations of this process and reconciles them with the node.
 ///
-/// The wish is kept until it is cancelled; what the node has of it is forgotten with the session. What cannot be taken is not sent again before
-/// it changes; what failed for a while is.
+/// The desired state is kept until it is cancelled; the node's acknowledgments are valid only
+/// within one session. An invalid registration is not resent until it changes. Transient failures
+/// are retried.
 final class RegistrationTracker {
     private static final Logger LOG = LoggerFactory.getLogger(RegistrationTracker.class);
 
     private static final long RETRY_MS = 1_000;
 
-    /// A limit may be no more when others have gone.
+    /// A limit may no longer be exceeded once other instances have deregistered.
     private static final long LIMIT_RETRY_MS = 30_000;
 
-    /// What a node reads as one frame.
+    /// The largest frame that a node accepts.
     private static final int MAX_FRAME_BYTES = 512 << 10;
 
     private static final String CLOSED = "The client is closed.";
@@ -49,13 +50,13 @@ final class RegistrationTracker {
 
     record Key(String service, String instanceId) {}
 
-    /// @param sender of frames; drops them while there is no connection
+    /// @param sender sends frames; drops them while disconnected
     RegistrationTracker(Loop loop, Consumer<ClientFrame> sender) {
         this.loop = loop;
         this.sender = sender;
     }
 
-    /// Any thread.
+    /// Can be called from any thread.
     Registration register(Instance instance) {
         TrackedRegistration registration = new TrackedRegistration(instance);
         if (closed) {
@@ -75,7 +76,8 @@ final class RegistrationTracker {
         return registration;
     }
 
-    /// @param resumed the node still has what it acknowledged in this session
+    /// @param resumed whether the session was resumed, so the node still has the acknowledged
+    ///     registrations
     void onConnected(boolean resumed) {
         connected = true;
         inFlight.clear();
@@ -97,7 +99,7 @@ final class RegistrationTracker {
                                 new RefusedException("The connection was lost before the node responded.")));
     }
 
-    /// Nobody waits for what will not be said any more.
+    /// Fails all pending futures, because no more responses will arrive.
     void close() {
         closed = true;
         onDisconnected();
@@ -110,7 +112,7 @@ final class RegistrationTracker {
         return registrations.isEmpty();
     }
 
-    /// Takes everything out of traffic until the connection ends.
+    /// Removes all instances from traffic until the connection closes.
     void drain(CompletableFuture<Void> done) {
         if (!connected) {
             done.completeExceptionally(new RefusedException("No node is connected."));
@@ -154,22 +156,22 @@ final class RegistrationTracker {
         }
     }
 
-    /// One instance: wanted as `instance`, or wanted to be gone.
+    /// The desired state of one instance: registered as `instance`, or cancelled.
     private final class TrackedRegistration implements Registration {
         private final Key key;
 
-        // What callers want, at once; changed under the lock of this.
+        // The latest state set by a caller, visible immediately. Writes are guarded by this.
         private volatile Instance instance;
         private volatile CompletableFuture<Void> acknowledged = new CompletableFuture<>();
 
-        // What the loop has taken of it.
+        // The state that the event loop has picked up so far.
         private Instance desired;
         private CompletableFuture<Void> promise = acknowledged;
         private volatile boolean settled;
         private volatile boolean rejected;
         private volatile boolean cancelled;
 
-        /// Out of traffic until it is changed, also on another stream.
+        /// Stays out of traffic until the next change, even after a reconnect.
         private boolean drained;
 
         private long requestId;
@@ -180,7 +182,7 @@ final class RegistrationTracker {
             this.key = new Key(instance.service(), instance.instanceId());
         }
 
-        /// Asks for what is wanted now.
+        /// Sends the current desired state to the node.
         void sendRequest() {
             settled = false;
             if (!connected) {
@@ -207,7 +209,7 @@ final class RegistrationTracker {
             }
             ClientFrame request = frame.build();
             if (request.getSerializedSize() > MAX_FRAME_BYTES) {
-                // The node would end the stream, and all other registrations with it.
+                // The node would close the stream, which would drop all other registrations too.
                 reject(
                         "Registration too large: %d bytes, the node's limit is %d."
                                 .formatted(request.getSerializedSize(), MAX_FRAME_BYTES));
@@ -246,7 +248,7 @@ final class RegistrationTracker {
             }
         }
 
-        /// Asks once more if nothing else was asked meanwhile.
+        /// Resends the request after a delay, unless a newer one was sent in the meantime.
         private void scheduleRetry(long inMs) {
             long last = requestId;
             loop.schedule(
@@ -269,7 +271,7 @@ final class RegistrationTracker {
             promise.completeExceptionally(new RefusedException(reason));
         }
 
-        /// Callers see the change at once, so that the next one builds on it. Guarded by this.
+        /// Callers see the change immediately, so the next change builds on it. Guarded by this.
         private CompletableFuture<Void> change(Runnable change) {
             CompletableFuture<Void> done = new CompletableFuture<>();
             acknowledged = done;
@@ -286,7 +288,7 @@ final class RegistrationTracker {
                         }
                         CompletableFuture<Void> previous = promise;
                         promise = done;
-                        // Who waits for the wish that this one replaces is answered by this one.
+                        // Callers waiting for the superseded change get the result of this one.
                         done.whenComplete(
                                 (ok, e) -> {
                                     if (e == null) {
@@ -349,7 +351,7 @@ final class RegistrationTracker {
         }
     }
 
-    /// What is wanted now, for tests and people.
+    /// Returns the desired instances, for tests and debugging.
     List<Instance> desiredInstances() {
         List<Instance> all = new ArrayList<>();
         registrations.values().stream().filter(registration -> !registration.cancelled).forEach(w -> all.add(w.desired));

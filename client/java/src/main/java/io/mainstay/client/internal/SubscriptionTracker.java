@@ -23,17 +23,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// The services that this process is told of.
+/// Tracks the subscriptions of this process and applies the node's updates to their views.
 ///
-/// The node knows one subscription for each service. If all subscribers of a service here agree on a selector, the node selects; if they
-/// do not, it tells everything and each gets its part here.
+/// The node keeps one subscription per service. If all local subscribers of a service use the same
+/// selector, the node filters. Otherwise the node sends all instances, and each subscriber filters
+/// locally.
 final class SubscriptionTracker {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionTracker.class);
 
-    /// What a node takes on one stream; it ends the stream at one more.
+    /// The node's limit per stream. The node closes the stream if it is exceeded.
     static final int MAX_SERVICES = 1_000;
 
-    /// A node ends the stream, and with it what is registered, at a longer one.
+    /// The node closes the stream on a longer name, which also drops the registrations.
     private static final int MAX_NAME_CHARS = 256;
 
     private final Loop loop;
@@ -41,15 +42,15 @@ final class SubscriptionTracker {
     private final ViewCache cache;
     private final Callbacks callbacks;
 
-    /// Read by any thread, changed on the loop.
+    /// Read by any thread; modified only on the event loop.
     private final Map<String, SubscribedService> services = new ConcurrentHashMap<>();
 
-    /// Unsubscribed from on this stream: updates of them may still be under way.
+    /// Services unsubscribed on this stream. Updates for them may still be in flight.
     private final Set<String> unsubscribed = new HashSet<>();
 
     private boolean connected;
 
-    /// This process stood still, and what comes now may have waited all the time.
+    /// Set after a process pause: incoming updates may have been queued for the whole pause.
     private boolean awaitingConfirmation;
 
     private String clusterId = "";
@@ -61,7 +62,7 @@ final class SubscriptionTracker {
         this.callbacks = callbacks;
     }
 
-    /// Any thread.
+    /// Can be called from any thread.
     Subscription subscribe(String name, Selector selector) {
         if (name.isBlank() || ProtoConverter.service(name).length() > MAX_NAME_CHARS) {
             throw new IllegalArgumentException(
@@ -148,12 +149,12 @@ final class SubscriptionTracker {
         }
     }
 
-    /// The cluster whose revisions are known; empty: none.
+    /// Returns the id of the cluster that the known revisions belong to; empty if none.
     String clusterId() {
         return clusterId;
     }
 
-    /// What is known may not hold any more.
+    /// Marks all views as possibly out of date.
     void markStale() {
         for (SubscribedService service : services.values()) {
             if (service.setFreshness(Freshness.STALE)) {
@@ -172,7 +173,7 @@ final class SubscriptionTracker {
         markStale();
     }
 
-    /// The node has told everything up to now.
+    /// Called when the node has sent all updates up to now.
     void onViewsConfirmed() {
         awaitingConfirmation = false;
         long now = loop.wallMs();
@@ -184,7 +185,7 @@ final class SubscriptionTracker {
         }
     }
 
-    /// @return false if the update does not fit what is known: the stream is of no use any more
+    /// @return false if the update does not follow the known revision; the stream is then unusable
     boolean onUpdate(Update update) {
         SubscribedService service = services.get(update.getService().toLowerCase(Locale.ROOT));
         if (service == null) {
@@ -212,20 +213,21 @@ final class SubscriptionTracker {
         return true;
     }
 
-    /// Views of everything that is subscribed to. Any thread.
+    /// Returns the views of all subscribed services. Can be called from any thread.
     List<ServiceView> views() {
         return services.values().stream().map(SubscribedService::view).toList();
     }
 
-    /// What came of an update.
+    /// The result of applying an update.
     private enum ApplyResult {
         APPLIED,
-        /// Of another selection, or older than what is known: it says nothing of how things are now.
+        /// The update is for another selector or older than the view, so it does not show the
+        /// current state.
         IGNORED,
         REVISION_MISMATCH
     }
 
-    /// One service, as the node tells it.
+    /// The state of one service, as received from the node.
     static final class SubscribedService {
         private final String name;
         private final List<LocalSubscription> subscriptions = new java.util.ArrayList<>();
@@ -235,10 +237,12 @@ final class SubscriptionTracker {
         private final Map<String, Instance> instances = new HashMap<>();
         private String cluster = "";
 
-        /// The selector was changed on this stream. A full update may be the old selection's, so nothing that it says is built upon later.
+        /// Whether the selector changed on this stream. A full update may still be for the old
+        /// selector, so its revision is never used to resume.
         private boolean selectorChanged;
 
-        /// What is known was selected by this one, and more is wanted by now; `null`: it is all that is wanted.
+        /// The selector that filtered the current instances, if a wider one has been requested
+        /// since; otherwise `null`.
         private @Nullable Selector narrowerSelector;
 
         private long revision;
@@ -253,7 +257,7 @@ final class SubscriptionTracker {
             view = new ServiceView(name, 0, List.of(), Freshness.UNKNOWN, 0);
         }
 
-        /// @return whether the node has to be asked for more than it tells now
+        /// @return whether the subscription on the node must be widened
         boolean widen(Selector other) {
             if (selector.equals(other) || selector.equals(Selector.ALL)) {
                 return false;
@@ -312,7 +316,8 @@ final class SubscriptionTracker {
         ApplyResult apply(Update update, String currentCluster) {
             boolean sameCluster = cluster.equals(currentCluster);
             if (sameCluster && update.getToRevision() < revision) {
-                // An update that was under way when the subscription changed; a newer one is known.
+                // The update was in flight when the subscription changed, and the view is already
+                // newer.
                 return ApplyResult.IGNORED;
             }
             if (update.getFull()) {
@@ -321,7 +326,7 @@ final class SubscriptionTracker {
                 instances.clear();
                 cluster = currentCluster;
             } else if (!sameCluster || update.getFromRevision() != revision) {
-                // Of the old selection; the new one begins with a full update.
+                // A delta for the old selector; the new selector starts with a full update.
                 return selectorChanged ? ApplyResult.IGNORED : ApplyResult.REVISION_MISMATCH;
             }
             put(update);
@@ -341,7 +346,7 @@ final class SubscriptionTracker {
                     instances.put(id, ProtoConverter.instance(one));
                     wireInstances.put(id, one);
                 } catch (IllegalArgumentException e) {
-                    // One that nobody can call is no reason to lose the others.
+                    // Skip an invalid instance instead of losing the valid ones too.
                     LOG.warn("Skipping invalid instance {}/{}: {}", name, id, e.getMessage());
                     instances.remove(id);
                     wireInstances.remove(id);
@@ -373,7 +378,7 @@ final class SubscriptionTracker {
             subscriptions.forEach(this::offer);
         }
 
-        /// Says nothing to who wants more than is known yet.
+        /// Skips a subscriber whose selector needs instances that have not been received yet.
         void offer(LocalSubscription subscription) {
             if (narrowerSelector == null || narrowerSelector.equals(subscription.selector())) {
                 subscription.offer(view);

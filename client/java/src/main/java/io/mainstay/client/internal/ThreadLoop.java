@@ -12,13 +12,13 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// A daemon thread. After [#close] work is dropped.
+/// A [Loop] that runs on one daemon thread. Tasks submitted after [#close] are dropped.
 public final class ThreadLoop implements Loop, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadLoop.class);
 
     private final ScheduledExecutorService executor;
 
-    /// Set on the thread itself.
+    /// Set on the loop thread.
     private final ThreadLocal<Boolean> isLoopThread = new ThreadLocal<>();
 
     public ThreadLoop(String name) {
@@ -28,7 +28,7 @@ public final class ThreadLoop implements Loop, AutoCloseable {
         executor = Executors.unconfigurableScheduledExecutorService(one);
     }
 
-    /// Whether the caller runs on it.
+    /// Whether the caller is running on the loop thread.
     public boolean isCurrent() {
         return Boolean.TRUE.equals(isLoopThread.get());
     }

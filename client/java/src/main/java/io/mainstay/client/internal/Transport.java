@@ -6,31 +6,32 @@ import io.mainstay.registry.v1.ServerFrame;
 /// Opens streams to nodes.
 public interface Transport extends AutoCloseable {
 
-    /// Begins to connect; `listener` is told on the loop, at the latest of the end.
+    /// Starts connecting. `listener` is called on the event loop, at the latest when the stream
+    /// closes.
     Stream open(String address, Listener listener);
 
-    /// Ends all streams.
+    /// Closes all streams.
     @Override
     void close();
 
-    /// One try to connect, and what came of it.
+    /// One connection attempt and the resulting stream.
     interface Stream {
-        /// Goes out when the connection is there. Does nothing after the end.
+        /// Sends the frame once connected. Does nothing after the stream has closed.
         void send(ClientFrame frame);
 
-        /// The client has said all it will say.
+        /// Half-closes the stream: the client sends no more frames.
         void finish();
 
-        /// Ends it at once; the listener is not told any more.
+        /// Closes the stream immediately, without further calls to the listener.
         void abandon();
     }
 
     interface Listener {
         void received(ServerFrame frame);
 
-        /// @param rejected the node does not want this client as it is: trying again soon is of no
-        ///     use
-        /// @param reason one sentence
+        /// @param rejected whether the node rejected this client, so that a quick retry is
+        ///     pointless
+        /// @param reason the error message
         void ended(boolean rejected, String reason);
     }
 }

@@ -24,11 +24,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/// Files with the last views, one for each service and selector, so that a client that starts while no node answers knows where its
-/// services were.
+/// Stores the latest views on disk, one file per service and selector. A client that starts while
+/// no node is reachable uses them to find its services.
 ///
-/// A file is replaced at once by renaming; one that is damaged, or of another version, is passed over. Writing is put off for a second and runs
-/// on the thread of callbacks: beats do not wait for a disk.
+/// A file is replaced atomically by a rename. A corrupt file, or one in another format version, is
+/// ignored. Writes are delayed by one second and run on the callback thread, so heartbeats never
+/// wait for the disk.
 final class ViewCache {
     private static final Logger LOG = LoggerFactory.getLogger(ViewCache.class);
 
@@ -43,8 +44,8 @@ final class ViewCache {
     private final String namespace;
     private final Map<Path, Snapshot> pendingWrites = new HashMap<>();
 
-    /// @param savedAtMs Unix ms when a node said that it holds
-    /// @param update a full one
+    /// @param savedAtMs the time at which a node last confirmed the view, in Unix ms
+    /// @param update a full update
     record Snapshot(String clusterId, long savedAtMs, Update update) {}
 
     ViewCache(Loop loop, Callbacks callbacks, @Nullable Path directory, String namespace) {
@@ -64,7 +65,7 @@ final class ViewCache {
         pendingWrites.put(file(directory, service, selector), snapshot);
     }
 
-    /// Begins to write what was put off.
+    /// Starts writing the pending snapshots.
     void flush() {
         Map<Path, Snapshot> now = Map.copyOf(pendingWrites);
         pendingWrites.clear();
@@ -162,7 +163,7 @@ final class ViewCache {
             name += "~" + shortDigest(all);
         }
         String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8);
-        // Names of files end somewhere.
+        // Stay below the file system's limit on name length.
         return directory.resolve(
                 (encoded.length() > 180 ? encoded.substring(0, 160) + shortDigest(name) : encoded)
                         + ".view");

@@ -1,4 +1,5 @@
-/// How the client works. Everything here runs on one thread ([io.mainstay.client.internal.Loop]) unless it says otherwise.
+/// The implementation of the registry client; not public API. Everything here runs on one event
+/// loop thread ([io.mainstay.client.internal.Loop]) unless stated otherwise. Start with [Link].
 @NullMarked
 package io.mainstay.client.internal;
 

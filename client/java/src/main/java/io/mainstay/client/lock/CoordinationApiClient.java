@@ -18,19 +18,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Calls of the admin API on sessions, locks and counters. Their answers are small and of a known form, so this needs no JSON library.
+/// HTTP client for the admin API's sessions, locks and counters. The responses are small and have a
+/// known format, so no JSON library is needed.
 final class CoordinationApiClient {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
-    /// Above what a call may wait for a lock.
+    /// Longer than the max time for which one request waits for a lock.
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private final List<URI> nodes;
     private final Credentials credentials;
     private final HttpClient http;
 
-    /// The one that is asked, by its place in the list.
+    /// The index in `nodes` of the node that gets the next request.
     private final AtomicInteger currentNode = new AtomicInteger();
 
     CoordinationApiClient(List<URI> nodes, Credentials credentials) {
@@ -46,12 +47,12 @@ final class CoordinationApiClient {
                         .build();
     }
 
-    /// A name as a part of a path.
+    /// URL-encodes a name as one path segment.
     static String encodeSegment(String name) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /// A text in JSON.
+    /// Encodes a string as a JSON string literal.
     static String quoteJson(String text) {
         StringBuilder quoted = new StringBuilder("\"");
         for (char one : text.toCharArray()) {
@@ -89,7 +90,7 @@ final class CoordinationApiClient {
         return text.toString();
     }
 
-    /// @param status of HTTP; 0: the node did not answer
+    /// @param status the HTTP status; 0 if the node did not respond
     record Response(int status, String body) {
 
         private Matcher field(String name, String value) {
@@ -108,7 +109,7 @@ final class CoordinationApiClient {
             return field(name, "\"([^\"]*)\"").group(1);
         }
 
-        /// All texts of that name, in order.
+        /// Returns the values of all string fields with this name, in order.
         List<String> strings(String name) {
             return Pattern.compile("\"" + name + "\":\"((?:[^\"\\\\]|\\\\.)*)\"")
                     .matcher(body)
@@ -121,7 +122,7 @@ final class CoordinationApiClient {
             return status == 409 && body.contains("\"" + code + "\"");
         }
 
-        /// Whether the same call again may succeed.
+        /// Whether the failure is transient, so that a retry may succeed.
         boolean isRetryable() {
             return status == 0 || status >= 500;
         }
@@ -134,9 +135,10 @@ final class CoordinationApiClient {
         }
     }
 
-    /// Asks and waits for the answer. If the node has none, the next call goes to another one.
+    /// Sends a request and waits for the response. After a retryable failure, the next request goes
+    /// to another node.
     ///
-    /// @param timeout how long it may take
+    /// @param timeout the max wait for the response
     Response call(String method, String path, String body, Duration timeout)
             throws InterruptedException {
         int nodeIndex = currentNode.get();
@@ -159,9 +161,9 @@ final class CoordinationApiClient {
         return call(method, path, body, REQUEST_TIMEOUT);
     }
 
-    /// Asks and does not wait longer than it takes to be heard, even if the thread is interrupted.
+    /// Sends a request and waits at most the connect timeout, even if the thread is interrupted.
     ///
-    /// @return whether a node has answered
+    /// @return whether a node responded
     boolean callUninterruptibly(String method, String path) {
         int nodeIndex = currentNode.get();
         boolean responded =

@@ -1,6 +1,6 @@
 package io.mainstay.client.lock;
 
-/// A lock, or permits of it, until it is closed or lost.
+/// A lock or semaphore permits, held until closed or lost.
 public final class HeldLock implements AutoCloseable {
 
     private final LockSession session;
@@ -15,23 +15,26 @@ public final class HeldLock implements AutoCloseable {
         this.token = token;
     }
 
-    /// Grows with each time that the lock is given to somebody. A process that stood still may believe that it has a lock which others have: so whatever the lock guards
-    /// remembers the highest token that it saw and refuses lower ones.
+    /// Returns the fencing token, which increases each time the lock is granted. A paused process
+    /// may believe that it still holds a lock that another process has acquired. The protected
+    /// resource should therefore store the highest token it has seen and reject lower ones.
     public long token() {
         return token;
     }
 
-    /// False when the node was silent for so long that others may have the lock.
+    /// Returns false once the node has been unresponsive for so long that another client may hold
+    /// the lock.
     public boolean isHeld() {
         return !session.isLost();
     }
 
-    /// Runs once when the lock is lost, on the thread that keeps the session; at once if it is lost already.
+    /// Runs the callback once when the lock is lost, on the session's heartbeat thread. Runs it
+    /// immediately if the lock is already lost.
     public void onLost(Runnable callback) {
         session.onLost(callback);
     }
 
-    /// Gives it back; the next in line has it then.
+    /// Releases the lock, which passes to the next waiter.
     @Override
     public void close() {
         session.release(name, holder);

@@ -11,15 +11,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Makes ids that rise with time and that nobody else in the cluster ever gets: positive, of 63
-/// bits. The node gives this generator stretches of ten seconds; within one it makes up to four
-/// million ids a second by itself, whatever the machine's clock does.
+/// Generates Snowflake ids: positive 63-bit numbers that increase with time and are unique in the
+/// cluster. The node assigns this generator time spans of ten seconds. Within a span it generates
+/// up to four million ids per second locally, even if the machine's clock jumps.
 ///
-/// Thread-safe. [#nextSpan] blocks only when a stretch is used up or long past and the node has to
-/// be asked.
+/// Thread-safe. [#nextSpan] blocks only when the span is exhausted or has expired and a new one
+/// must be fetched.
 ///
 /// ```
-/// 0 | milliseconds since 2026 (41 bits) | worker (10 bits) | number (12 bits)
+/// 0 | milliseconds since 2026 (41 bits) | worker (10 bits) | sequence (12 bits)
 /// ```
 public final class IdGenerator {
 
@@ -32,28 +32,31 @@ public final class IdGenerator {
 
     private final CoordinationApiClient api;
 
-    /// The millisecond and number of the latest id; it only rises, over all stretches.
+    /// The millisecond and sequence of the latest id. Increases monotonically across spans.
     private final AtomicLong latest = new AtomicLong();
 
     private final AtomicBoolean prefetching = new AtomicBoolean();
     private volatile Span span = new Span(0, 0, 0);
 
-    /// The one behind it, if it came early.
+    /// The following span, if it has been prefetched.
     private volatile @Nullable Span nextSpan;
 
-    /// @param from milliseconds since 2026; `until` is behind the last
+    /// @param from milliseconds since 2026, inclusive; `until` is exclusive
     private record Span(long worker, long from, long until) {}
 
     private IdGenerator(CoordinationApiClient api) {
         this.api = api;
     }
 
-    /// @param nodes addresses of the admin API, `http://localhost:8700`; where one is silent another is asked
+    /// @param nodes admin API addresses, such as `http://localhost:8700`; the generator fails over
+    ///     between them
     public static IdGenerator of(List<URI> nodes, Credentials credentials) {
         return new IdGenerator(new CoordinationApiClient(nodes, credentials));
     }
 
-    /// @throws LockException if a stretch is needed and the node gives none
+    /// Returns a new id.
+    ///
+    /// @throws LockException if a new span is needed and the node does not grant one
     public long next() {
         while (true) {
             Span current = span;
@@ -83,7 +86,7 @@ public final class IdGenerator {
                         try {
                             nextSpan = fetchSpan();
                         } catch (LockException ignored) {
-                            // Whoever needs it asks again, and tells.
+                            // The caller that needs the span fetches it again and gets the error.
                         } finally {
                             prefetching.set(false);
                         }

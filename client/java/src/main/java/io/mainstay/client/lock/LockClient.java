@@ -14,10 +14,12 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/// Takes locks for this process. All of them belong to one session, which a thread keeps alive: when the node hears nothing of it for its time, others get the locks, and
-/// each [HeldLock] knows that it is lost no later than they do.
+/// Acquires distributed locks for this process. All locks belong to one session, which a background
+/// thread keeps alive with heartbeats. If the session times out, the node releases its locks, and
+/// each [HeldLock] reports the loss no later than another client can acquire it.
 ///
-/// Thread-safe. Calls block and suit virtual threads. Each call is a wish of its own: a thread that has a lock and asks for it again waits for itself.
+/// Thread-safe. Calls block and are suitable for virtual threads. Locks are not reentrant: a thread
+/// that requests a lock it already holds waits for itself.
 ///
 /// ```java
 /// try (LockClient locks = LockClient.of(URI.create("http://localhost:8700"), Credentials.NONE);
@@ -27,10 +29,10 @@ import java.util.stream.Collectors;
 /// ```
 public final class LockClient implements AutoCloseable {
 
-    /// Permits of a lock that is no semaphore.
+    /// The number of permits of a plain lock; an exclusive holder takes all of them.
     private static final int ALL_PERMITS = Integer.MAX_VALUE;
 
-    /// Of one call; who waits longer calls again.
+    /// A longer wait is split into several requests.
     private static final long MAX_WAIT_PER_REQUEST_MS = 20_000;
 
     private static final long FOREVER_MS = Long.MAX_VALUE / 4_000_000;
@@ -50,67 +52,73 @@ public final class LockClient implements AutoCloseable {
         this.sessionTimeout = sessionTimeout;
     }
 
-    /// @param node address of its admin API, `http://localhost:8700`
+    /// @param node the address of the node's admin API, such as `http://localhost:8700`
     public static LockClient of(URI node, Credentials credentials) {
         return of(node, credentials, DEFAULT_SESSION_TIMEOUT);
     }
 
-    /// @param session after so much silence others get the locks; the node has bounds for it
+    /// @param session the session timeout: the node releases the locks after this long without a
+    ///     heartbeat. The node limits it to its allowed range
     public static LockClient of(URI node, Credentials credentials, Duration session) {
         return of(List.of(node), credentials, session);
     }
 
-    /// @param nodes of one cluster: where one is silent another is asked, and the locks stay
-    /// @param session as above
+    /// @param nodes nodes of one cluster; the client fails over between them and keeps its locks
+    /// @param session the session timeout
     public static LockClient of(List<URI> nodes, Credentials credentials, Duration session) {
         return new LockClient(new CoordinationApiClient(nodes, credentials), session);
     }
 
-    /// Waits until nobody else has the lock.
+    /// Acquires the exclusive lock, waiting as long as necessary.
     ///
-    /// @throws LockException if the node refuses, or the session ended while waiting
+    /// @throws LockException if the node rejects the request, or the session expires during the
+    ///     wait
     public HeldLock lock(String name) throws InterruptedException {
         return take(name, ALL_PERMITS, ALL_PERMITS, FOREVER_MS)
                 .orElseThrow(() -> new LockException("Lock " + name + " was not acquired"));
     }
 
-    /// @param wait zero: not at all
-    /// @return empty if others had it all the time
+    /// Tries to acquire the exclusive lock.
+    ///
+    /// @param wait the max wait; zero does not wait
+    /// @return empty if the wait timed out
     public Optional<HeldLock> tryLock(String name, Duration wait) throws InterruptedException {
         return take(name, ALL_PERMITS, ALL_PERMITS, wait.toMillis());
     }
 
-    /// Takes the lock together with others who share it, and with nobody who has it by [#lock].
+    /// Tries to acquire the lock in shared mode. Shared holders exclude only exclusive holders (see
+    /// [#lock]).
     public Optional<HeldLock> tryShare(String name, Duration wait) throws InterruptedException {
         return take(name, 1, ALL_PERMITS, wait.toMillis());
     }
 
-    /// Takes permits of a semaphore.
+    /// Tries to acquire permits of a semaphore.
     ///
-    /// @param of how many there are; all who use it say the same
+    /// @param of the total number of permits; all clients must pass the same value
     public Optional<HeldLock> tryPermits(String name, int permits, int of, Duration wait)
             throws InterruptedException {
         return take(name, permits, of, wait.toMillis());
     }
 
-    /// Waits until so many have come, and goes on together with them. The next ones may meet there when all have closed what they got.
+    /// Waits at a barrier until `size` parties have arrived. The barrier can be reused once all
+    /// parties have closed their handles.
     ///
-    /// @param size all say the same
-    /// @return empty if too few came
+    /// @param size the number of parties; all clients must pass the same value
+    /// @return empty if too few parties arrived in time
     public Optional<HeldLock> tryMeet(String barrier, int size, Duration wait)
             throws InterruptedException {
         return take("barrier:" + barrier, 0, size, wait.toMillis());
     }
 
-    /// Joins a group until it is closed or the session ends.
+    /// Joins a group. The membership lasts until the handle is closed or the session expires.
     ///
-    /// @param data for others to see, such as an address
+    /// @param data a value that other clients can read, such as an address
     public HeldLock join(String group, String data) throws InterruptedException {
         return take("group:" + group, 1, ALL_PERMITS, FOREVER_MS, data)
                 .orElseThrow(() -> new LockException("Group " + group + " could not be joined"));
     }
 
-    /// Data of the members of a group, in the order in which they came.
+    /// Returns the data of a group's members, in the order in which they joined.
     public List<String> members(String group) throws InterruptedException {
         Response response =
                 api.call(
@@ -119,7 +127,7 @@ public final class LockClient implements AutoCloseable {
         return response.strings("data");
     }
 
-    /// Adds to a counter and returns its new value. A call that fails may have counted.
+    /// Adds to a counter and returns its new value. A failed call may still have been applied.
     public long count(String name, int delta) throws InterruptedException {
         Response response =
                 api.call("POST", "counters/" + CoordinationApiClient.encodeSegment(name), "{\"add\":" + delta + "}");
@@ -127,10 +135,10 @@ public final class LockClient implements AutoCloseable {
         return response.number("value");
     }
 
-    /// Adds to a counter unless that would leave it below `min`: `take("seats", -2, 0)` takes two
-    /// seats if there are two. A call that fails may have counted.
+    /// Adds to a counter unless the result would be below `min`. For example, `take("seats", -2,
+    /// 0)` takes two seats if two are left. A failed call may still have been applied.
     ///
-    /// @return the new value; empty if there is too little
+    /// @return the new value; empty if it would be below `min`
     public OptionalLong take(String counter, int delta, int min) throws InterruptedException {
         Response response =
                 api.call(
@@ -144,10 +152,10 @@ public final class LockClient implements AutoCloseable {
         return OptionalLong.of(response.number("value"));
     }
 
-    /// Adds keys to a filter, which is made with the first of them.
+    /// Adds keys to a Bloom filter, which is created on first use.
     ///
-    /// @param expected how many there will be, up to 5 million
-    /// @param keys up to 10,000
+    /// @param expected the expected total number of keys, at most 5 million
+    /// @param keys at most 10,000 per call
     public void remember(String filter, int expected, Collection<String> keys)
             throws InterruptedException {
         String all = keys.stream().map(CoordinationApiClient::quoteJson).collect(Collectors.joining(","));
@@ -158,7 +166,8 @@ public final class LockClient implements AutoCloseable {
                 .throwIfFailed();
     }
 
-    /// Whether a key may have been added to a filter: "no" is certain, "yes" is wrong for one key in a hundred.
+    /// Whether a key may have been added to a Bloom filter. There are no false negatives and 1 %
+    /// false positives.
     public boolean mayKnow(String filter, String key) throws InterruptedException {
         Response response =
                 api.call(
@@ -169,9 +178,9 @@ public final class LockClient implements AutoCloseable {
         return response.body().contains("\"mayHave\":true");
     }
 
-    /// Texts that one process makes for all.
+    /// Returns a shared cache: one client loads a missing key while the others wait.
     ///
-    /// @param ttl how long each lasts, a second to 24 days
+    /// @param ttl the time to live of each value, from one second to 24 days
     public SharedCache cache(String name, Duration ttl) {
         return new SharedCache(api, name, ttl);
     }
@@ -188,7 +197,7 @@ public final class LockClient implements AutoCloseable {
         try {
             return take(lockSession, name, holder, permits, of, waitMs, data);
         } catch (InterruptedException e) {
-            // It may stand in line, or have the lock.
+            // The request may be queued, or may already have been granted.
             lockSession.release(name, holder);
             throw e;
         }
@@ -251,7 +260,7 @@ public final class LockClient implements AutoCloseable {
         return current;
     }
 
-    /// Gives back all locks.
+    /// Closes the session, which releases all locks.
     @Override
     public synchronized void close() {
         closed = true;

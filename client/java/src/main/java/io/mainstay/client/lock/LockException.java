@@ -1,6 +1,6 @@
 package io.mainstay.client.lock;
 
-/// The node refuses, or cannot be asked.
+/// Signals that the node rejected a request or is unreachable.
 public final class LockException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

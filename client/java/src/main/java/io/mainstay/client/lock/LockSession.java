@@ -12,15 +12,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// What the locks of one client belong to, and the thread that keeps it.
+/// The session that owns one client's locks, and the thread that sends its heartbeats.
 final class LockSession implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LockSession.class);
 
-    /// In the time of a session.
     private static final int HEARTBEATS_PER_TIMEOUT = 4;
 
-    /// After a beat that was not answered.
+    /// The delay after a heartbeat that got no response.
     private static final long RETRY_MS = 50;
 
     private static final long RETRY_NANOS = RETRY_MS * 1_000_000;
@@ -30,10 +29,12 @@ final class LockSession implements AutoCloseable {
     private final long timeoutNanos;
     private final Thread heartbeatThread;
 
-    /// Calls that give locks back and that no node has answered: while this session lives nobody else would ever get those locks.
+    /// Release requests that no node has confirmed. Without a retry, those locks would stay held
+    /// for as long as this session lives.
     private final BlockingQueue<String> pendingReleases = new LinkedBlockingQueue<>();
 
-    /// When the last call began that the node answered: its own time began later.
+    /// The send time of the last request that the node confirmed. The node's own timeout started
+    /// later than this.
     private volatile long lastRenewedNanos;
 
     private volatile boolean lost;
@@ -63,7 +64,7 @@ final class LockSession implements AutoCloseable {
     }
 
     private void heartbeatLoop() {
-        // A node that stands still must leave time to ask another one.
+        // A hung node must leave enough time to try another node.
         Duration interval = Duration.ofNanos(timeoutNanos / HEARTBEATS_PER_TIMEOUT);
         long pauseMs = interval.toMillis();
         long nextHeartbeatNanos = System.nanoTime() + interval.toNanos();
@@ -103,7 +104,8 @@ final class LockSession implements AutoCloseable {
         all.forEach(Runnable::run);
     }
 
-    /// Also true before anybody has noticed: a process that stood still for long has lost its locks.
+    /// Also true before the heartbeat thread notices, because a process that was paused for too
+    /// long has lost its locks.
     boolean isLost() {
         return lost || System.nanoTime() - lastRenewedNanos > timeoutNanos;
     }
@@ -122,7 +124,7 @@ final class LockSession implements AutoCloseable {
         return new HeldLock(this, name, holder, token);
     }
 
-    /// Should no node hear it, it is said again until one does, or the session is over.
+    /// Releases a lock. Retries in the background until a node confirms it or the session is over.
     void release(String name, String holder) {
         String path = "locks/" + CoordinationApiClient.encodeSegment(name) + "?session=" + id + "&holder=" + holder;
         if (!isLost() && !api.callUninterruptibly("DELETE", path)) {

@@ -6,15 +6,17 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 
-/// Texts that are costly to make, shared by all processes that use the same node: one makes a text, the others wait for it.
+/// A cache of strings that are expensive to compute, shared by all processes that use the same
+/// node. One process loads a missing key while the others wait for it.
 ///
 /// ```java
 /// SharedCache products = locks.cache("products", Duration.ofMinutes(10));
 /// String json = products.get("4711", () -> database.product("4711"));
 /// products.remove("4711");          // after a change
 /// ```
-/// Each text lasts 90 to 100 % of its time, so that what was made together is not missing together. A cache that cannot be asked makes nothing worse: then the text is made here.
-/// Thread-safe; calls block and suit virtual threads.
+/// Each value expires after 90 to 100 % of the TTL, so values loaded together do not expire
+/// together. If the cache is unreachable, the caller loads the value itself. Thread-safe; calls
+/// block and are suitable for virtual threads.
 public final class SharedCache {
 
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(30);
@@ -30,15 +32,16 @@ public final class SharedCache {
         this.ttlMs = ttl.toMillis();
     }
 
-    /// Makes a text.
+    /// Loads the value of a missing key.
     @FunctionalInterface
     public interface Maker<E extends Exception> {
 
-        /// @return `null` if there is none; that is kept, too, so that nobody looks for it again
+        /// @return `null` if there is no value; this is cached too, so the lookup is not repeated
         @Nullable String make() throws E;
     }
 
-    /// Finds a text, or makes it if nobody else does.
+    /// Returns the cached value. On a miss, loads it with `maker` unless another client is already
+    /// loading it.
     public <E extends Exception> @Nullable String get(String key, Maker<E> maker)
             throws E, InterruptedException {
         Response response =
@@ -62,7 +65,7 @@ public final class SharedCache {
         try {
             String value = maker.make();
             loaded = true;
-            // Whether it is kept is not this caller's concern.
+            // Ignore the response: the caller has its value even if it is not cached.
             api.call(
                     "PUT",
                     path + CoordinationApiClient.encodeSegment(key),
@@ -77,9 +80,10 @@ public final class SharedCache {
         }
     }
 
-    /// Forgets a text that is no longer right. Who makes it at this moment does not keep it either.
+    /// Invalidates a key. The result of a load that is in progress is not cached either.
     ///
-    /// @throws LockException if the node refuses or cannot be asked: the old text may come back
+    /// @throws LockException if the node rejects the request or is unreachable; the old value may
+    ///     then still be served
     public void remove(String key) throws InterruptedException {
         api.call("DELETE", path + CoordinationApiClient.encodeSegment(key), "").throwIfFailed();
     }

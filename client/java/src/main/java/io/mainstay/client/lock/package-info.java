@@ -1,4 +1,5 @@
-/// Locks, semaphores and counters that a node keeps. Begin with [io.mainstay.client.lock.LockClient].
+/// Distributed locks, semaphores and counters, stored on the nodes. Start with
+/// [io.mainstay.client.lock.LockClient].
 @NullMarked
 package io.mainstay.client.lock;
 

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
-/// In virtual time, with chance from a seed.
+/// Runs in virtual time, with seeded randomness.
 class LoadBalancerTest {
 
     private final AtomicLong nanos = new AtomicLong();

@@ -89,7 +89,7 @@ class GuardedCallsTest {
         return Long.parseLong(headers.get(ServedRequest.TIME_LEFT));
     }
 
-    /// What a service that fails is told with each attempt.
+    /// Calls a failing service and returns the headers of each attempt.
     private List<Map<String, String>> headersPerAttempt() throws IOException {
         List<Map<String, String>> sentHeaders = new ArrayList<>();
         calls.call(
@@ -163,7 +163,7 @@ class GuardedCallsTest {
         CountDownLatch closed = new CountDownLatch(1);
         CountDownLatch begun = new CountDownLatch(1);
         ExecutorService threads = Executors.newCachedThreadPool();
-        // What is left before it begins is not made at all.
+        // An attempt that is abandoned before it starts would not run at all.
         GuardedCalls abandoning =
                 new GuardedCalls(
                         service -> policy.get(),
@@ -179,7 +179,7 @@ class GuardedCallsTest {
                                             "GET",
                                             () -> {
                                                 begun.countDown();
-                                                // As a socket: no interruption ends it.
+                                                // Like a socket read, this ignores interrupts.
                                                 awaitUninterruptibly(end);
                                                 return (AutoCloseable) closed::countDown;
                                             },
@@ -189,7 +189,7 @@ class GuardedCallsTest {
             assertThatThrownBy(() -> abandoning.call("orders", "GET", () -> 200, Integer::intValue))
                     .isInstanceOf(CallRefusedException.class);
             end.countDown();
-            // Its answer comes too late, and is closed.
+            // The late response is closed.
             closed.await();
             policy.set(CallPolicy.of("{\"mostRunning\":1,\"mostWaiting\":1,\"waitMs\":60000}"));
             assertThat(abandoning.call("orders", "GET", () -> 200, Integer::intValue)).isEqualTo(200);
@@ -241,7 +241,7 @@ class GuardedCallsTest {
             try {
                 latch.await();
             } catch (InterruptedException ignored) {
-                // On it goes.
+                // Keep waiting.
             }
         }
     }

@@ -13,24 +13,24 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A node that does what a test tells it.
+/// A fake node whose behavior is controlled by the test.
 final class FakeNodeTransport implements Transport {
     private final VirtualLoop loop;
 
-    /// Frames of the present stream.
+    /// The frames received on the current stream.
     final List<ClientFrame> frames = new ArrayList<>();
 
-    /// When each stream was opened.
+    /// The time at which each stream was opened.
     final List<Long> opened = new ArrayList<>();
 
     boolean unresponsive;
     boolean resumesSessions = true;
     @Nullable String rejection;
 
-    /// What opening a stream throws.
+    /// The exception to throw when a stream is opened.
     @Nullable RuntimeException openFailure;
 
-    /// Ends no stream by itself.
+    /// If true, the node does not close its side of the stream.
     boolean keepsStreamOpen;
 
     boolean closed;

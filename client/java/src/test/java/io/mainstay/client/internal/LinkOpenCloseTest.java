@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Where a connection begins and ends, in virtual time.
+/// Tests opening and closing a connection, in virtual time.
 class LinkOpenCloseTest {
     private final VirtualLoop loop = new VirtualLoop();
     private final FakeNodeTransport node = new FakeNodeTransport(loop);

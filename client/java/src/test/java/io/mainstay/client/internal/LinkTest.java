@@ -23,7 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// The conversation with a node, in virtual time.
+/// Tests the protocol exchange with a node, in virtual time.
 class LinkTest {
     @TempDir Path directory;
 

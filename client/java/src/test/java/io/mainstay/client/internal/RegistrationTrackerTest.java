@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Wishes that change fast, and nodes that change their mind.
+/// Tests rapid changes of a registration, and nodes that reject one they accepted earlier.
 class RegistrationTrackerTest {
     private final VirtualLoop loop = new VirtualLoop();
     private final FakeNodeTransport node = new FakeNodeTransport(loop);

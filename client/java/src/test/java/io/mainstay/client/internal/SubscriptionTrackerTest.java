@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What a view says when subscriptions change, and when a node says odd things.
+/// Tests views when subscriptions change, and when a node sends unexpected updates.
 class SubscriptionTrackerTest {
     private final VirtualLoop loop = new VirtualLoop();
     private final FakeNodeTransport node = new FakeNodeTransport(loop);

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Random;
 
-/// Time that passes when a test says so.
+/// A [Loop] on virtual time, which advances only under the test's control.
 final class VirtualLoop implements Loop {
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(
@@ -43,7 +43,7 @@ final class VirtualLoop implements Loop {
         return random.nextDouble();
     }
 
-    /// Runs what is due within `ms`.
+    /// Advances time by `ms` and runs the tasks that become due.
     void advance(long ms) {
         long end = nowMs + ms;
         while (!tasks.isEmpty() && tasks.peek().atMs <= end) {
@@ -54,7 +54,7 @@ final class VirtualLoop implements Loop {
         nowMs = end;
     }
 
-    /// The process stands still: time goes on, and nothing runs.
+    /// Simulates a process pause: time advances, but no task runs.
     void pauseProcess(long ms) {
         nowMs += ms;
     }

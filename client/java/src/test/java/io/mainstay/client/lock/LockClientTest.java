@@ -23,7 +23,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// What a client does when a node has no answer: a lock whose return nobody heard would be its own for as long as it lives.
+/// Tests the client against an unresponsive node. A lock whose release is lost would stay held for
+/// as long as the client lives.
 class LockClientTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -34,10 +35,10 @@ class LockClientTest {
     private final AtomicInteger releases = new AtomicInteger();
     private HttpServer node;
 
-    /// Whether it gives locks; if not, it lets their clients wait.
+    /// Whether the node grants locks; if not, it keeps their requests waiting.
     private volatile boolean grantsLocks = true;
 
-    /// Returns of locks that it does not understand.
+    /// The number of release requests that the node fails.
     private volatile int releasesToFail;
 
     @BeforeEach
@@ -100,7 +101,7 @@ class LockClientTest {
                                 try {
                                     client.lock("report");
                                 } catch (InterruptedException wanted) {
-                                    // It does not wait any more.
+                                    // The wait is over.
                                 }
                             });
             waiting.start();

@@ -6,7 +6,7 @@ import io.mainstay.spring.ConnectionReport;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
-/// `/actuator/health`, `mainstay`: the connection to the registry.
+/// Reports the registry connection as the `mainstay` component of `/actuator/health`.
 final class MainstayHealthIndicator implements HealthIndicator {
     private final MainstayClient client;
 

@@ -33,8 +33,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Three services in a row, of which the last one fails: each call may be made three times, and the last service is asked five times, not nine. What the first caller
-/// waits is known to all.
+/// Tests a chain of three services in which the last one fails. Each call allows three attempts,
+/// but the last service gets five requests, not nine. The first caller's deadline reaches all of
+/// them.
 class CallChainRetryTest {
 
     @EnableAutoConfiguration
@@ -90,13 +91,13 @@ class CallChainRetryTest {
     private static final String POLICY =
             "{\"retries\":2,\"statuses\":\"5\",\"methods\":\"GET\",\"mostPauseMs\":1}";
 
-    /// What the last service was told, as `X-Attempt` and `X-Time-Left-Ms`.
+    /// The `X-Attempt` and `X-Time-Left-Ms` headers that the last service received.
     private record ReceivedHeaders(String attempt, String leftMs) {}
 
     private final List<ReceivedHeaders> received = new CopyOnWriteArrayList<>();
     private HttpServer server;
 
-    /// The node and the last service.
+    /// Starts one server that acts as both the node and the last service.
     @BeforeEach
     void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -147,7 +148,7 @@ class CallChainRetryTest {
         return service.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
     }
 
-    /// @return status of the first service
+    /// @return the HTTP status from the first service
     private int callFirstService(int port, String client, String... headers) throws Exception {
         received.clear();
         HttpRequest.Builder request =
@@ -161,7 +162,7 @@ class CallChainRetryTest {
     }
 
     private void assertPropagation(int port, String client) throws Exception {
-        // Until both know the policy they ask once.
+        // The two services do not retry until they have fetched the policy.
         Awaitility.await(client)
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> callFirstService(port, client) == 500 && received.size() == 5);

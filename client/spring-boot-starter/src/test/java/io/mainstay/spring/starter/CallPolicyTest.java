@@ -29,7 +29,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
-/// Calls by name are made as the policy says that a node gives, and a change of it holds while the application runs.
+/// Tests that load-balanced calls follow the policy from a node, and that policy changes apply at
+/// run time.
 class CallPolicyTest {
 
     @EnableAutoConfiguration
@@ -68,13 +69,13 @@ class CallPolicyTest {
         exchange.close();
     }
 
-    /// The node and the service.
+    /// Starts one server that acts as both the node and the service.
     @BeforeEach
     void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext(
                 "/api/v1/gateway/policies/orders", exchange -> respond(exchange, 200, policy));
-        // Every third call is answered.
+        // Every third call succeeds.
         server.createContext(
                 "/o",
                 exchange -> respond(exchange, calls.incrementAndGet() % 3 == 0 ? 200 : 503, "ok"));
@@ -126,7 +127,7 @@ class CallPolicyTest {
             assertThat(status(reactive)).isEqualTo(200);
             RestTemplate template = context.getBean(RestTemplate.class);
             assertThat(template.getForObject("http://orders/o", String.class)).isEqualTo("ok");
-            // From now on nobody is asked.
+            // From here on the service returns 404, which triggers the fallback.
             server.removeContext("/o");
             policy =
                     "{\"failures\":\"404\",\"fallbackStatus\":202,\"fallbackType\":\"text/plain\",\"fallbackBody\":\"c29ycnk=\"}";
@@ -154,7 +155,7 @@ class CallPolicyTest {
         policy = RETRIES.formatted(1_000, 200);
         try (ConfigurableApplicationContext context =
                 application("--mainstay.calls.own-threads=true")) {
-            // Until the policy is known nothing bounds a call.
+            // Calls have no timeout until the policy has been fetched.
             RestClient client = context.getBean(RestClient.Builder.class).build();
             awaitTwice(() -> status(client));
             assertThat(client.get().uri("http://orders/hangs").retrieve().body(String.class))

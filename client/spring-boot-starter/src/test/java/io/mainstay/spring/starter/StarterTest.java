@@ -27,7 +27,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A whole application with a web server and the actuator, and no node: compiled and run against each line.
+/// Tests a full application with a web server and the actuator, but no node. Compiled and run
+/// against both Spring Boot 3 and 4.
 class StarterTest {
 
     @EnableAutoConfiguration
@@ -141,7 +142,7 @@ class StarterTest {
                     .isEqualTo(InstanceStatus.UP);
         }
         try (ConfigurableApplicationContext context =
-                // No disk has so much room.
+                // No disk has this much free space, so the health check fails.
                 start("--management.health.diskspace.threshold=1000000TB")) {
             assertThat(context.getBean(ApplicationHealth.class).look())
                     .isEqualTo(InstanceStatus.DOWN);

@@ -7,12 +7,13 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.health.HealthComponent;
 import org.springframework.boot.actuate.health.HealthEndpoint;
 
-/// The health endpoint decides, so the order of states and the groups that the application configured hold here, too.
+/// Reads the application's health from the actuator's health endpoint, so the configured status
+/// order and health groups apply.
 final class EndpointHealth implements ApplicationHealth {
     private final HealthEndpoint endpoint;
     private final @Nullable String group;
 
-    /// @param group `null`: everything
+    /// @param group the health group; `null` for the overall health
     EndpointHealth(HealthEndpoint endpoint, @Nullable String group) {
         this.endpoint = endpoint;
         this.group = group;

@@ -13,7 +13,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/// The health of the application decides about its status in the registry.
+/// Makes the application's status in the registry follow its health.
 @AutoConfiguration(
         after = {MainstayClientAutoConfiguration.class, HealthEndpointAutoConfiguration.class},
         beforeName = "io.mainstay.spring.MainstayRegistrationAutoConfiguration")

@@ -10,7 +10,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
-/// The connection as a part of the health of the application. `management.health.mainstay.enabled=false` leaves it out.
+/// Adds the registry connection to the application's health. Disable it with
+/// `management.health.mainstay.enabled=false`.
 @AutoConfiguration(after = MainstayClientAutoConfiguration.class)
 @ConditionalOnClass({HealthEndpoint.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean(MainstayClient.class)

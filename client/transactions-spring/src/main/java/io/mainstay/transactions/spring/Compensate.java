@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// A step of a [Saga], and how it is undone.
+/// Marks a step of a [Saga] and names the method that compensates it.
 ///
 /// ```java
 /// @Compensate("putBack")
@@ -14,14 +14,19 @@ import java.lang.annotation.Target;
 ///
 /// public void putBack(Order order) { … }
 /// ```
-/// Both run in a transaction of the application's database (a new one, or that of the caller), together with a row that notes it: so the step is done once and undone once at most, and never undone
-/// without having been done, whatever comes twice or too late. The compensation may run in another instance of the application. It is called again until it returns, and steps are undone all at
-/// once: none may need another one to be undone before. Outside a saga the method is an ordinary one.
+/// Both methods run in a transaction of the application's database (the caller's, or a new one)
+/// that also inserts a barrier row. Even with duplicate or late calls, the step runs once and is
+/// compensated at most once, and never without having run.
+///
+/// The compensation may run in another instance of the application, and is retried until it returns
+/// normally. All steps are compensated concurrently, so no compensation may depend on another.
+/// Outside a saga, the annotation has no effect.
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Compensate {
 
-    /// Name of a public method of the same class that takes the same parameters, or none. Parameters travel as JSON.
+    /// The name of a public method of the same class, with the same parameters or none. Arguments
+    /// are serialized as JSON.
     String value();
 }

@@ -12,10 +12,10 @@ import org.springframework.web.servlet.function.ServerResponse;
 
 import java.util.function.Supplier;
 
-/// Where the node has steps undone.
+/// The HTTP endpoint that the node calls to compensate a saga step.
 final class CompensationHandler {
 
-    /// Behind it stands the name of the step.
+    /// Followed by the name of the step.
     static final String PATH = "/mainstay/compensations/";
 
     private static final Logger LOG = LoggerFactory.getLogger(CompensationHandler.class);

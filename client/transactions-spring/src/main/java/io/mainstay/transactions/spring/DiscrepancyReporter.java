@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 import javax.sql.DataSource;
 
-/// Tells the node from time to time what this application has done, and writes a warning where the node's log says something else.
+/// Periodically reports this application's completed branches to the node, and logs a warning for
+/// each discrepancy with the node's log.
 final class DiscrepancyReporter implements SmartInitializingSingleton, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiscrepancyReporter.class);
@@ -29,7 +30,7 @@ final class DiscrepancyReporter implements SmartInitializingSingleton, AutoClose
     private final Duration interval;
     private @Nullable ScheduledExecutorService scheduler;
 
-    /// @param interval zero: never
+    /// @param interval zero disables reports
     DiscrepancyReporter(
             ObjectProvider<TransactionClient> client,
             ObjectProvider<DataSource> database,
@@ -61,7 +62,8 @@ final class DiscrepancyReporter implements SmartInitializingSingleton, AutoClose
 
     private void report(DataSource source) {
         try {
-            // What was under way the last time is looked at now.
+            // Cover two intervals, so that transactions in flight at the last report are checked
+            // now.
             for (Discrepancy discrepancy :
                     client.getObject().report(source, service, interval.multipliedBy(2))) {
                 LOG.warn(

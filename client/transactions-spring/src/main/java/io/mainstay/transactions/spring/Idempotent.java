@@ -6,23 +6,25 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// The method does its work once for each key, however often it is called: for messages that are delivered again.
+/// Runs the method at most once per key, however often it is called. Use it to deduplicate
+/// redelivered messages.
 ///
 /// ```java
 /// @RabbitListener(queues = "orders")
 /// @Idempotent("#message.messageProperties.messageId")
 /// public void handle(Message message) { … }
 /// ```
-/// It runs in a transaction of the application's database, together with a row that notes the key: if it throws, it has not happened. A call with a key that is known does nothing and returns null,
-/// so the method may not return a primitive value.
+/// The method runs in a transaction of the application's database that also records the key. If the
+/// method throws, both are rolled back. A call with a recorded key does nothing and returns null,
+/// so the method must not return a primitive type.
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Idempotent {
 
-    /// The key: an expression of Spring's language with the parameters, `#order.id` or `#p0.id`.
+    /// The key, as a SpEL expression over the parameters, such as `#order.id` or `#p0.id`.
     String value();
 
-    /// Methods of the same group share their keys; empty: class and name of the method.
+    /// Methods in the same group share their keys. Defaults to the class and method name.
     String group() default "";
 }

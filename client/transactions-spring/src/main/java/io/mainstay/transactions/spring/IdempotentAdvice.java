@@ -19,10 +19,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// What methods with [Idempotent] do beside their own work.
+/// Intercepts methods annotated with [Idempotent].
 final class IdempotentAdvice {
 
-    /// What the barrier's columns take.
+    /// The width of the barrier table's columns.
     private static final int MAX_CHARACTERS = 128;
 
     private final Supplier<TransactionalBarrierRunner> barrierRunner;

@@ -19,9 +19,9 @@ import java.sql.SQLException;
 
 import javax.sql.DataSource;
 
-/// An outbox beside the application's data, for who has a database and Spring AMQP.
+/// Configures a transactional outbox for applications that have a database and Spring AMQP.
 @AutoConfiguration(
-        // The two lines have them in different packages.
+        // Spring Boot 3 and 4 have these classes in different packages.
         afterName = {
             "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",
             "org.springframework.boot.autoconfigure.amqp.RabbitAutoConfiguration",
@@ -34,7 +34,7 @@ import javax.sql.DataSource;
 @EnableConfigurationProperties(MainstayTransactionsProperties.class)
 public class MainstayOutboxAutoConfiguration {
 
-    /// On the connection of the application's templates.
+    /// Shares the connection of the application's templates.
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     OutboxRelay mainstayOutboxRelay(

@@ -38,7 +38,7 @@ import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
-/// [Saga], [Compensate] and [Idempotent] for applications with a database.
+/// Enables [Saga], [Compensate] and [Idempotent] in applications that have a database.
 @AutoConfiguration
 @ConditionalOnClass({DataSourceUtils.class, PlatformTransactionManager.class})
 @EnableConfigurationProperties(MainstayTransactionsProperties.class)
@@ -46,7 +46,8 @@ import javax.sql.DataSource;
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 public class MainstayTransactionsAutoConfiguration {
 
-    /// Has our advisors looked at also where nothing else needs proxies.
+    /// Enables auto-proxying, so that the advisors apply even if nothing else in the application
+    /// needs proxies.
     static final class AutoProxyRegistrar implements ImportBeanDefinitionRegistrar {
         @Override
         public void registerBeanDefinitions(
@@ -59,7 +60,8 @@ public class MainstayTransactionsAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     static TransactionClient mainstayTransactionClient(Environment environment) {
-        // Not the properties' bean: that would be made before others can change it.
+        // Avoid the properties bean: injecting it would create it before other beans can customize
+        // it.
         return TransactionClient.to(
                 environment.getProperty("mainstay.transactions.node", "http://localhost:36789"));
     }
@@ -99,7 +101,8 @@ public class MainstayTransactionsAutoConfiguration {
         return new LazyBarrierRunner(database, manager);
     }
 
-    /// Made at the first use: an advisor must not have the database made before everything else.
+    /// Creates the runner on first use, because an advisor must not trigger early creation of the
+    /// data source.
     private static final class LazyBarrierRunner implements Supplier<TransactionalBarrierRunner> {
         private final ObjectProvider<DataSource> database;
         private final ObjectProvider<PlatformTransactionManager> manager;
@@ -132,7 +135,8 @@ public class MainstayTransactionsAutoConfiguration {
         return advisor;
     }
 
-    /// Outside of transactions of the database: what is committed last is known before the node is told.
+    /// Ordered outside database transactions, so that the last commit has completed before the node
+    /// is notified.
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static Advisor mainstaySagaAdvisor(SagaAdvice advice) {
@@ -154,7 +158,7 @@ public class MainstayTransactionsAutoConfiguration {
         return advisor(Idempotent.class, Ordered.HIGHEST_PRECEDENCE + 1_002, advice::call);
     }
 
-    /// Makes the table that notes what was done.
+    /// Creates the barrier table and deletes its expired rows.
     @Bean
     InitializingBean mainstayBarrierTable(
             ObjectProvider<DataSource> database, MainstayTransactionsProperties properties) {
@@ -167,7 +171,7 @@ public class MainstayTransactionsAutoConfiguration {
         };
     }
 
-    /// Compares this application with the node's log.
+    /// Periodically reconciles this application's barrier table with the node's transaction log.
     @Bean(destroyMethod = "close")
     DiscrepancyReporter mainstayReports(
             ObjectProvider<TransactionClient> client,
@@ -177,7 +181,7 @@ public class MainstayTransactionsAutoConfiguration {
         return new DiscrepancyReporter(client, database, address(environment), properties.getReportEvery());
     }
 
-    /// Where the node has steps undone.
+    /// The endpoint that the node calls to compensate steps.
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
     @ConditionalOnClass(RouterFunction.class)

@@ -4,26 +4,30 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 
 import java.time.Duration;
 
-/// Settings of transactions.
+/// Settings for distributed transactions.
 @ConfigurationProperties("mainstay.transactions")
 public class MainstayTransactionsProperties {
 
-    /// Where the node takes transactions, with `user:password@` before the host if it has users.
+    /// Address of the node's transaction API. Put `user:password@` before the host if the node
+    /// requires authentication.
     private String node = "http://localhost:36789";
 
-    /// How the node reaches this application to undo steps: an address, or lb:// and the name under which it is registered. Empty: its spring.application.name.
+    /// Address at which the node calls this application to compensate steps: a URL, or lb://
+    /// followed by the registered service name. Defaults to lb:// and spring.application.name.
     private String address = "";
 
-    /// Whether the tables barrier, outbox_message and outbox_publisher are made when the application starts.
+    /// Whether to create the tables barrier, outbox_message and outbox_publisher at startup.
     private boolean createTables = true;
 
-    /// How long it is remembered what was done; older rows go when the application starts.
+    /// Retention of barrier rows. Older rows are deleted at startup.
     private Duration keep = Duration.ofDays(30);
 
-    /// How often the outbox is looked at for what other instances left there, and after a failure.
+    /// Interval at which the outbox is polled for messages left by other instances, and the retry
+    /// delay after a failure.
     private Duration outboxPause = Duration.ofSeconds(1);
 
-    /// How often the node is told what this application has done, to find where its log says something else; 0: never.
+    /// Interval at which this application reports its completed branches to the node, to detect
+    /// discrepancies with the node's log. 0 disables reports.
     private Duration reportEvery = Duration.ofHours(1);
 
     public String getNode() {

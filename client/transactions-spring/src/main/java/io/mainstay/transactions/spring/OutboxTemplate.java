@@ -15,7 +15,7 @@ import java.sql.SQLException;
 
 import javax.sql.DataSource;
 
-/// Sends messages if and only if the present transaction of the database is committed.
+/// Sends messages if and only if the current database transaction commits.
 ///
 /// ```java
 /// @Transactional
@@ -31,20 +31,21 @@ public class OutboxTemplate {
     private final @Nullable OutboxRelay relay;
     private final SpringJsonCodec json = new SpringJsonCodec();
 
-    /// @param relay is told of what was committed; null: another process has it
+    /// @param relay woken after each commit; null if the relay runs in another process
     OutboxTemplate(DataSource database, @Nullable OutboxRelay relay) {
         this.database = database;
         this.relay = relay;
     }
 
-    /// As JSON.
+    /// Sends `body` serialized as JSON.
     ///
-    /// @param exchange empty: the queue that the routing key names
+    /// @param exchange empty for the default exchange, which routes to the queue named by the
+    ///     routing key
     public void send(String exchange, String routingKey, Object body) {
         send(OutboxMessage.json(exchange, routingKey, json.write(body, body.getClass())));
     }
 
-    /// @throws IllegalStateException if there is no transaction
+    /// @throws IllegalStateException if no transaction is active
     public void send(OutboxMessage message) {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
             throw new IllegalStateException(

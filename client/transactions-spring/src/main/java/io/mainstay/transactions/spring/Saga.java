@@ -6,7 +6,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// What the method did through methods with [Compensate] is undone if it throws, if its process dies, or if it takes too long.
+/// Runs the method as a saga. The [Compensate] steps that it has called are compensated if it
+/// throws, if its process dies, or if it times out.
 ///
 /// ```java
 /// @Saga
@@ -15,12 +16,14 @@ import java.lang.annotation.Target;
 ///     payment.charge(order);
 /// }
 /// ```
-/// A method that is called from another saga of the same thread is part of it. It throws a [SagaException] if everything went well and the node did not take the result.
+/// A saga method that is called from another saga on the same thread joins that saga. Throws
+/// [SagaException] if the method succeeded but the node did not confirm the commit.
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Saga {
 
-    /// Seconds after which it is undone; 0: as the node is set, 35 by default.
+    /// The timeout in seconds after which the saga is compensated. 0 uses the node's setting, 35 by
+    /// default.
     int timeoutSeconds() default 0;
 }

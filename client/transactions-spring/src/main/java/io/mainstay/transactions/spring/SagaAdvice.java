@@ -14,9 +14,10 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/// What methods with [Saga] and [Compensate] do beside their own work.
+/// Intercepts methods annotated with [Saga] and [Compensate].
 ///
-/// A step is made known to the node before it is done, so that it is undone whatever dies then. The node holds the saga as a transaction whose branches have nothing to confirm.
+/// Each step is registered with the node before it runs, so it is compensated even if a process
+/// crashes. The node stores the saga as a TCC transaction whose branches have no confirm phase.
 final class SagaAdvice {
 
     private final Supplier<TransactionClient> client;
@@ -26,7 +27,7 @@ final class SagaAdvice {
     private final String address;
     private final ThreadLocal<@Nullable Tcc> current = new ThreadLocal<>();
 
-    /// @param address of the application; the names of steps follow it
+    /// @param address the application's compensation URL, to which step names are appended
     SagaAdvice(
             Supplier<TransactionClient> client,
             Supplier<TransactionalBarrierRunner> barrierRunner,
@@ -87,7 +88,7 @@ final class SagaAdvice {
         try {
             transaction.close();
         } catch (TransactionException e) {
-            // The node does so by itself when the time is over.
+            // The node aborts the saga anyway when it times out.
             reason.addSuppressed(e);
         }
     }

@@ -1,6 +1,7 @@
 package io.mainstay.transactions.spring;
 
-/// A saga could not begin, or its end is not what its method thought.
+/// Signals that a saga or a step could not start, or that a saga was not confirmed as committed
+/// although its method succeeded.
 public class SagaException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

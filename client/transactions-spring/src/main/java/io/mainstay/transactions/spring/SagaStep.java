@@ -10,12 +10,12 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 
-/// A method that can be undone, and the one that does it.
+/// A saga step: an action method and its compensation method.
 ///
-/// @param name by which the node asks for it
+/// @param name the name by which the node requests the compensation
 record SagaStep(String name, String bean, Method action, Method compensation) {
 
-    /// @throws IllegalStateException if there is no method that undoes it
+    /// @throws IllegalStateException if the compensation method does not exist
     static SagaStep of(String bean, Class<?> type, Method action, Compensate annotation) {
         Method compensation =
                 Arrays.stream(type.getMethods())
@@ -48,7 +48,8 @@ record SagaStep(String name, String bean, Method action, Method compensation) {
         return json.write(encoded, String[].class);
     }
 
-    /// @throws IOException if the payload is not what [#payload] made of such a method
+    /// @throws IOException if the payload was not created by [#payload] for a method with these
+    ///     parameters
     void compensate(BeanFactory beans, String payload, SpringJsonCodec json) throws Throwable {
         Type[] types = compensation.getGenericParameterTypes();
         @Nullable Object[] arguments = new Object[types.length];

@@ -12,7 +12,8 @@ import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.Map;
 
-/// All methods of the application with [Compensate]: whichever instance is asked to undo one knows it from its start.
+/// Indexes all [Compensate] methods at startup, so that any instance of the application can
+/// compensate any step.
 final class SagaStepRegistry implements SmartInitializingSingleton {
 
     private final ConfigurableListableBeanFactory beans;

@@ -21,7 +21,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Values as JSON and back, by the library that Spring finds: the two lines have different ones.
+/// Converts values to and from JSON with whichever library Spring detects, because Spring Boot 3
+/// and 4 use different ones.
 final class SpringJsonCodec {
 
     private final HttpMessageConverter<Object> converter;

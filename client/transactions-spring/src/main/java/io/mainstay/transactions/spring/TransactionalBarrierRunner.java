@@ -12,7 +12,7 @@ import java.sql.SQLException;
 
 import javax.sql.DataSource;
 
-/// Runs work behind a barrier, in a transaction of the application: that of the caller, or a new one.
+/// Runs work behind a barrier, in the caller's database transaction or in a new one.
 final class TransactionalBarrierRunner {
 
     private final DataSource database;
@@ -28,10 +28,10 @@ final class TransactionalBarrierRunner {
         @Nullable Object run() throws Throwable;
     }
 
-    /// @param done whether the work was done by this call
+    /// @param done whether this call ran the work
     record Result(boolean done, @Nullable Object value) {}
 
-    /// @throws Throwable from the work: nothing of it has happened, the note neither
+    /// @throws Throwable the work's exception; the work and the barrier row are both rolled back
     Result run(Barrier barrier, Body body) throws Throwable {
         try {
             Result result = transactions.execute(status -> inTransaction(barrier, body));
@@ -44,7 +44,7 @@ final class TransactionalBarrierRunner {
     private Result inTransaction(Barrier barrier, Body body) {
         Connection connection = DataSourceUtils.getConnection(database);
         try {
-            // In an array, for the lambda.
+            // An array, so that the lambda can assign it.
             @Nullable Object[] value = {null};
             boolean done = barrier.run(connection, same -> value[0] = runWrapped(body));
             return new Result(done, value[0]);
@@ -63,11 +63,11 @@ final class TransactionalBarrierRunner {
         }
     }
 
-    /// Takes what the work threw out of the transaction, which is rolled back for it.
+    /// Carries the work's exception out of the transaction, and causes the rollback.
     private static final class WorkFailedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        // The work's own, which is serializable as any.
+        // Every Throwable is serializable.
         @SuppressWarnings("serial")
         private final Throwable original;
 

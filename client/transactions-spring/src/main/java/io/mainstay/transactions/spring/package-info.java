@@ -1,4 +1,5 @@
-/// Sagas, idempotent methods and an outbox for applications with Spring Boot 3 and 4.
+/// Sagas, idempotent methods and a transactional outbox for Spring Boot 3 and 4. Start with [Saga],
+/// [Idempotent] or [OutboxTemplate].
 @NullMarked
 package io.mainstay.transactions.spring;
 

@@ -11,27 +11,29 @@ import java.util.Map;
 
 import javax.sql.DataSource;
 
-/// Lets a branch do its work once, whatever calls come twice, too late or in the wrong order.
+/// Makes a transaction branch idempotent, even if its calls are duplicated, delayed or reordered.
 ///
-/// Each call leaves a row in a table beside the data, in the same database transaction as the work. So it is known of each call
-/// - whether it came before: then nothing is done again;
-/// - whether it undoes what never happened (an action that was lost): then there is nothing to undo, and the row that is left
-/// - keeps the lost action from happening when it comes at last.
+/// Each call inserts a row into a table in the service's own database, in the same transaction as
+/// the work. The rows handle three cases:
+/// - A duplicate call does nothing.
+/// - A compensation whose action never ran (an empty compensation) does nothing.
+/// - An action that arrives after its compensation finds the compensation's row and does nothing.
 ///
-/// The row is committed in all these cases. The table is that of dtm's barriers, see [#createTable].
+/// The row is committed in all these cases. The table is compatible with dtm's barrier table; see
+/// [#createTable].
 ///
 /// ```java
 /// Barrier barrier = Barrier.of(request.getQueryString());
 /// barrier.run(dataSource, connection -> reserve(connection, order));
 /// ```
-/// Made for one call of a branch, used by its thread.
+/// Create one barrier for each call of a branch. Not thread-safe.
 public final class Barrier {
 
-    /// What a compensation undoes, by dtm's words.
+    /// Maps each compensating op to the op that it undoes, in dtm's terms.
     private static final Map<String, String> COMPENSATED_OP =
             Map.of("cancel", "try", "compensate", "action", "rollback", "action");
 
-    /// dtm's words for the local transaction of a message's sender.
+    /// dtm's constants for the local transaction of a message's sender.
     private static final String MESSAGE = "msg";
 
     private static final String MESSAGE_BRANCH = "00";
@@ -40,10 +42,10 @@ public final class Barrier {
     private final Call call;
     private int count;
 
-    /// Which call of which branch it is.
+    /// Identifies one call of one branch.
     ///
     /// @param type `saga`, `tcc`, `xa` or `msg`
-    /// @param op what the branch is asked to do, as `action`
+    /// @param op the requested operation, such as `action`
     public record Call(String type, String gid, String branch, String op) {
 
         public Call {
@@ -69,10 +71,11 @@ public final class Barrier {
         return new Barrier(call);
     }
 
-    /// Of the call that a service was sent.
+    /// Creates the barrier for an incoming branch call.
     ///
-    /// @param query of its address, still encoded: `gid=…&trans_type=…&branch_id=…&op=…`
-    /// @throws IllegalArgumentException if it is none
+    /// @param query the request's query string, still URL-encoded:
+    ///     `gid=…&trans_type=…&branch_id=…&op=…`
+    /// @throws IllegalArgumentException if the query does not describe a branch call
     public static Barrier of(@Nullable String query) {
         Map<String, String> fields = QueryStringCodec.parse(query);
         return new Barrier(
@@ -83,7 +86,7 @@ public final class Barrier {
                         fields.getOrDefault("op", "")));
     }
 
-    /// Of the local transaction that a message follows.
+    /// Creates the barrier for the local transaction of a transactional message.
     static Barrier ofMessage(String gid) {
         return new Barrier(new Call(MESSAGE, gid, MESSAGE_BRANCH, MESSAGE));
     }
@@ -92,10 +95,11 @@ public final class Barrier {
         return call;
     }
 
-    /// Does the work in a transaction of its own, unless it was done or must not be done any more.
+    /// Runs the work in a new transaction, unless it has already run or must no longer run.
     ///
-    /// @return whether it was done now
-    /// @throws SQLException from the work or the database: everything is rolled back, and the branch should be called again
+    /// @return whether this call ran the work
+    /// @throws SQLException from the work or the database; everything is rolled back, and the
+    ///     branch should be retried
     public boolean run(DataSource database, Work work) throws SQLException {
         try (Connection connection = database.getConnection()) {
             boolean autoCommit = connection.getAutoCommit();
@@ -121,7 +125,8 @@ public final class Barrier {
         }
     }
 
-    /// The same in a transaction that the caller has begun and commits, also if this returns false: the row must stay.
+    /// Runs the work in the caller's transaction, unless it has already run or must no longer run.
+    /// The caller must commit even if this returns false, so that the barrier row is kept.
     public boolean run(Connection connection, Work work) throws SQLException {
         if (connection.getAutoCommit()) {
             throw new IllegalArgumentException(
@@ -138,16 +143,18 @@ public final class Barrier {
         return true;
     }
 
-    /// Answers a node that asks the sender of a message what became of its local transaction. If that is not committed by now, it never will be.
+    /// Handles the node's check-back for a transactional message: returns whether the sender's
+    /// local transaction committed. If it has not committed by now, this call prevents it from ever
+    /// committing.
     ///
-    /// @return whether the message is to be sent
+    /// @return whether the message must be sent
     public boolean wasCommitted(DataSource database) throws SQLException {
         try (Connection connection = database.getConnection()) {
             boolean autoCommit = connection.getAutoCommit();
             connection.setAutoCommit(false);
             try {
                 count = 1;
-                // Waits for the local transaction if that is under way, since both want the same
+                // Blocks while the local transaction is in progress, because both insert the same
                 // row.
                 insert(connection, MESSAGE, ROLLED_BACK);
                 boolean committed = !ROLLED_BACK.equals(reason(connection));
@@ -180,7 +187,7 @@ public final class Barrier {
         return String.format("%02d", count);
     }
 
-    /// Whether the row is new.
+    /// Inserts a barrier row. Returns false if it already exists.
     private boolean insert(Connection connection, String op, String reason) throws SQLException {
         try (PreparedStatement insert =
                 connection.prepareStatement(BarrierTable.insertSql(connection))) {
@@ -199,14 +206,15 @@ public final class Barrier {
         }
     }
 
-    /// Makes the table `barrier` if it is not there: call it when the service starts.
+    /// Creates the table `barrier` if it does not exist. Call it when the service starts.
     public static void createTable(DataSource database) throws SQLException {
         BarrierTable.create(database);
     }
 
-    /// Deletes rows of calls that came long ago. Keep them for longer than a transaction may take with all its tries: a month is plenty.
+    /// Deletes old barrier rows. Keep rows for longer than a transaction can take with all its
+    /// retries; a month is plenty.
     ///
-    /// @return how many
+    /// @return the number of deleted rows
     public static int forget(DataSource database, Duration olderThan) throws SQLException {
         return BarrierTable.deleteOlderThan(database, olderThan);
     }

@@ -16,10 +16,11 @@ import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
-/// What the rows of a barrier say that a service has done, for the node to compare with its log.
+/// Builds a report of a service's completed branches from its barrier rows. The node compares the
+/// report with its transaction log.
 final class BarrierReport {
 
-    /// A report has no more.
+    /// Max rows per report.
     private static final int MAX_ROWS = 20_000;
 
     private static final String JSON_STRING = "\"((?:[^\"\\\\]|\\\\.)*)\"";
@@ -29,8 +30,8 @@ final class BarrierReport {
 
     private BarrierReport() {}
 
-    /// @param window how far back; less if there are too many rows
-    /// @return the fields that the node is sent
+    /// @param window the period to report, up to now; shortened if it has too many rows
+    /// @return the fields of the request to the node
     static Map<String, Object> read(DataSource database, String service, Duration window)
             throws SQLException {
         Instant now = Instant.now();
@@ -67,7 +68,7 @@ final class BarrierReport {
         return fields;
     }
 
-    /// @param response of the node
+    /// @param response the node's response body
     static List<Discrepancy> parseDiscrepancies(String response) {
         List<Discrepancy> all = new ArrayList<>();
         Matcher found = DISCREPANCY.matcher(response);

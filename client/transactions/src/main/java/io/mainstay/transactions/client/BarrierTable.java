@@ -10,7 +10,7 @@ import java.time.Instant;
 
 import javax.sql.DataSource;
 
-/// The table of barriers, and what databases differ in.
+/// The SQL for the barrier table, including the differences between databases.
 final class BarrierTable {
 
     private static final String COLUMNS =
@@ -18,20 +18,22 @@ final class BarrierTable {
 
     private BarrierTable() {}
 
-    /// The statement that adds a row, or finds that it is there.
+    /// Returns the statement that inserts a row or detects that it already exists.
     ///
-    /// PostgreSQL gives a whole transaction up after an error, so it must not come to one; others tell it with an error that costs the statement only.
+    /// PostgreSQL aborts the whole transaction on an error, so its statement must avoid the
+    /// conflict. Other databases report a duplicate key with an error that fails only the
+    /// statement.
     static String insertSql(Connection connection) throws SQLException {
         boolean postgres =
                 connection.getMetaData().getDatabaseProductName().equalsIgnoreCase("PostgreSQL");
         return "insert into " + COLUMNS + (postgres ? " on conflict do nothing" : "");
     }
 
-    /// Whether a row with that key is there.
+    /// Whether the exception is a duplicate key error.
     static boolean isDuplicate(SQLException failed) {
         String state = failed.getSQLState();
-        // H2 and others say it by the state, MySQL and MariaDB by their own number below a state of
-        // all constraints.
+        // H2 and others have a specific SQL state. MySQL and MariaDB use the generic constraint
+        // violation state with a vendor code.
         return "23505".equals(state) || "23000".equals(state) && failed.getErrorCode() == 1062;
     }
 

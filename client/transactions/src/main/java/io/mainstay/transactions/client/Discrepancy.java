@@ -1,8 +1,8 @@
 package io.mainstay.transactions.client;
 
-/// What a service has done and the node's log do not agree.
+/// A mismatch between a service's barrier rows and the node's transaction log.
 ///
-/// @param gid of the transaction
-/// @param branch the service's part of it
-/// @param what a sentence
+/// @param gid the global transaction id
+/// @param branch the id of the service's branch
+/// @param what a description of the mismatch
 public record Discrepancy(String gid, String branch, String what) {}

@@ -9,14 +9,16 @@ import java.util.Map;
 
 import javax.sql.DataSource;
 
-/// Calls that follow a local transaction, and are made if and only if that is committed: an outbox without a relay.
+/// A transactional message (dtm's two-phase message): calls that are made if and only if a local
+/// transaction commits. It works like an outbox, but needs no relay.
 ///
 /// ```java
 /// client.message("lb://orders/was-committed")
-///         .to("lb://notification/tell", json)
+///         .to("lb://notification/notify", json)
 ///         .send(dataSource, connection -> insertOrder(connection, order));
 /// ```
-/// If this process dies in the middle, the node asks the service whether its transaction was committed. Not thread-safe.
+/// If this process crashes midway, the node checks back with the service to learn whether the
+/// transaction committed. Not thread-safe.
 public final class Message {
 
     private final TransactionClient client;
@@ -35,27 +37,29 @@ public final class Message {
         fields.put("payloads", payloads);
     }
 
-    /// @param address is called with the payload until it has succeeded
+    /// Adds a call.
+    ///
+    /// @param address called with the payload, and retried until it succeeds
     public Message to(String address, String payload) {
         steps.add(Map.of("action", address));
         payloads.add(payload);
         return this;
     }
 
-    /// No call is made earlier.
+    /// Delays all calls by at least this long.
     public Message delay(Duration delay) {
         fields.put("custom_data", MinimalJsonWriter.of(Map.of("delay", delay.toSeconds())));
         return this;
     }
 
-    /// Does the work in a transaction of its own, and has the calls made when it is committed.
+    /// Runs the work in a new transaction. After the commit, the node makes the calls.
     ///
     /// @return the gid
-    /// @throws SQLException from the work: it is rolled back, and nobody is called
+    /// @throws SQLException from the work; it is rolled back, and no call is made
     public String send(DataSource database, Work work) throws TransactionException, SQLException {
         client.callCoordinator("prepare", fields);
-        // Nothing is said if this fails: a commit whose answer was lost may have happened, and the
-        // node asks when its time has come.
+        // Do not abort if this throws: the commit may have succeeded with its response lost. The
+        // node checks back after its timeout.
         if (!Barrier.ofMessage(gid).run(database, work)) {
             throw new TransactionException.Failed(
                     "Message aborted: the node checked back before the local transaction committed");
@@ -63,7 +67,7 @@ public final class Message {
         try {
             client.callCoordinator("submit", fields);
         } catch (TransactionException.Undecided e) {
-            // It is committed, so the node learns it when it asks.
+            // The transaction is committed, so the node's check-back will find it.
             return gid;
         }
         return gid;

@@ -3,12 +3,12 @@ package io.mainstay.transactions.client;
 import java.util.Collection;
 import java.util.Map;
 
-/// Writes the little JSON that a node is sent.
+/// Writes the simple JSON of requests to a node.
 final class MinimalJsonWriter {
 
     private MinimalJsonWriter() {}
 
-    /// @param value text, number, boolean, or maps and collections of them
+    /// @param value a string, number or boolean, or maps and collections of those
     static String of(Object value) {
         StringBuilder out = new StringBuilder(128);
         write(value, out);

@@ -6,7 +6,9 @@ import java.sql.SQLException;
 
 import javax.sql.DataSource;
 
-/// Messages that are sent if and only if the transaction is committed that writes them: they wait in a table beside the data until an [OutboxRelay] has published them.
+/// A transactional outbox: messages are sent if and only if the transaction that writes them
+/// commits. They are stored in a table in the service's own database until an [OutboxRelay] has
+/// published them.
 ///
 /// ```java
 /// Outbox.createTables(dataSource);         // once, when the service starts
@@ -19,9 +21,10 @@ public final class Outbox {
 
     private Outbox() {}
 
-    /// In the transaction of the connection, which the caller commits.
+    /// Adds a message in the connection's current transaction, which the caller commits.
     ///
-    /// @throws IllegalArgumentException if the connection commits each statement by itself: the message would go out without the change that it tells of
+    /// @throws IllegalArgumentException if the connection is in auto-commit mode, because the
+    ///     message could then be sent without the change that it describes
     public static void add(Connection connection, OutboxMessage message) throws SQLException {
         if (connection.getAutoCommit()) {
             throw new IllegalArgumentException(
@@ -39,7 +42,7 @@ public final class Outbox {
         }
     }
 
-    /// Makes the tables `outbox_message` and `outbox_publisher` if they are not there.
+    /// Creates the tables `outbox_message` and `outbox_publisher` if they do not exist.
     public static void createTables(DataSource database) throws SQLException {
         OutboxTables.create(database);
     }

@@ -3,12 +3,13 @@ package io.mainstay.transactions.client;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/// What an [Outbox] keeps until it is in its queues.
+/// A message that an [Outbox] stores until it has been published to its queues.
 ///
-/// @param exchange where it is published; empty: the queue that the routing key names
-/// @param contentType such as `application/json`, at most 255 characters; empty: none
-/// @param headers at most 4,000 characters together, as they stand in a query
-/// @param body at most 16 MiB, or what the database takes
+/// @param exchange the target exchange; empty for the default exchange, which routes to the queue
+///     named by the routing key
+/// @param contentType such as `application/json`, at most 255 characters; empty for none
+/// @param headers at most 4,000 characters in total, when encoded as a query string
+/// @param body at most 16 MiB, or the database's limit
 public record OutboxMessage(
         String exchange,
         String routingKey,
@@ -27,7 +28,7 @@ public record OutboxMessage(
         }
     }
 
-    /// A text that is JSON.
+    /// Creates a message with a JSON body.
     public static OutboxMessage json(String exchange, String routingKey, String json) {
         return new OutboxMessage(
                 exchange,

@@ -23,39 +23,43 @@ import java.util.concurrent.TimeoutException;
 
 import javax.sql.DataSource;
 
-/// Publishes what waits in an [Outbox], in order, until it is confirmed. Whatever fails in between it sends again, with the same number, so a queue of a node has each message once
-/// (other brokers have it twice at times). Each instance of a service may have a relay.
+/// Publishes the messages of an [Outbox] in order, and retries each until the broker confirms it. A
+/// retry has the same sequence number, so Mainstay's queues deduplicate it; other brokers may
+/// deliver it twice. Every instance of a service may run a relay.
 ///
 /// ```java
 /// OutboxRelay relay = OutboxRelay.start(dataSource, OutboxRelay.Broker.at(connectionFactory), Duration.ofSeconds(1));
 /// ```
-/// It needs RabbitMQ's Java client (`com.rabbitmq:amqp-client`) on the class path. All methods are thread-safe.
+/// Requires the RabbitMQ Java client (`com.rabbitmq:amqp-client`) on the class path. All methods
+/// are thread-safe.
 public final class OutboxRelay implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(OutboxRelay.class.getName());
 
-    /// Messages that are sent before their confirms are waited for. A queue knows the last 4,096 numbers.
+    /// The number of messages published before waiting for confirms. A queue's deduplication window
+    /// is 4,096 sequence numbers.
     private static final int BATCH_SIZE = 500;
 
-    /// Messages that nobody takes, before others wait for the pause, too.
+    /// Max rejected or unroutable messages to skip in one pass. Beyond it, the remaining messages
+    /// also wait for the next poll.
     private static final int MAX_REJECTED = 10_000;
 
     private static final long CONFIRM_TIMEOUT_MS = 30_000;
     private static final int CLOSE_TIMEOUT_MS = 3_000;
     private static final int PERSISTENT = 2;
 
-    /// Where messages go.
+    /// Opens channels to the broker.
     @FunctionalInterface
     public interface Broker {
 
-        /// Opens a channel that nobody else uses.
+        /// Opens a channel for the relay's exclusive use.
         Channel open() throws IOException, TimeoutException;
 
         default void close(Channel channel) throws IOException {
             channel.abort();
         }
 
-        /// With a connection of its own.
+        /// Returns a broker that opens a dedicated connection.
         static Broker at(ConnectionFactory factory) {
             return new Broker() {
                 @Override
@@ -78,11 +82,11 @@ public final class OutboxRelay implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
 
-    // Of the relay's thread.
+    // Confined to the relay thread.
 
     private @Nullable Channel channel;
 
-    /// By message id, why nobody took it.
+    /// The reason that each message was returned or rejected, by message id.
     private final Map<String, String> returned = new ConcurrentHashMap<>();
 
     private String lastProblem = "";
@@ -95,15 +99,17 @@ public final class OutboxRelay implements AutoCloseable {
         thread.setDaemon(true);
     }
 
-    /// @param pollInterval between two looks, unless [#wake] tells of a message; also after a
-    ///     failure
+    /// Starts a relay on its own thread.
+    ///
+    /// @param pollInterval the delay between polls unless [#wake] is called; also the retry delay
+    ///     after a failure
     public static OutboxRelay start(DataSource database, Broker broker, Duration pollInterval) {
         OutboxRelay relay = new OutboxRelay(database, broker, pollInterval);
         relay.thread.start();
         return relay;
     }
 
-    /// Something was committed: it need not wait for the next look.
+    /// Makes the relay poll immediately. Call it after a commit that added messages.
     public void wake() {
         wakeups.release();
     }
@@ -125,7 +131,7 @@ public final class OutboxRelay implements AutoCloseable {
         disconnect();
     }
 
-    /// Once for each change.
+    /// Logs only when the problem changes.
     private void logStatusChange(String problem) {
         if (!problem.equals(lastProblem) && !closed) {
             lastProblem = problem;
@@ -141,11 +147,11 @@ public final class OutboxRelay implements AutoCloseable {
         }
     }
 
-    /// @return why some messages wait, empty if none does
+    /// @return the reason that some messages were not published; empty if all were
     private String publishAll()
             throws IOException, TimeoutException, SQLException, InterruptedException {
         String problem = "";
-        // They have their next turn after the pause.
+        // Skipped for the rest of this pass, and retried at the next poll.
         Set<Long> rejected = new HashSet<>();
         List<OutboxTables.Row> rows = tables.nextBatch(BATCH_SIZE, rejected);
         while (!rows.isEmpty() && !closed) {
@@ -177,7 +183,7 @@ public final class OutboxRelay implements AutoCloseable {
         return problem;
     }
 
-    /// Returns when all are confirmed or returned.
+    /// Returns when all messages are confirmed or returned.
     private void send(List<OutboxTables.Row> rows)
             throws IOException, TimeoutException, InterruptedException {
         try {
@@ -192,7 +198,8 @@ public final class OutboxRelay implements AutoCloseable {
         }
     }
 
-    /// A broker closes the channel for a single message that it refuses, one to an exchange that is not there, for example: it must not hold up the others.
+    /// Isolates a rejected message so that it does not block the others. A broker closes the
+    /// channel when it rejects a single message, such as one for a missing exchange.
     private void sendOneByOne(List<OutboxTables.Row> rows)
             throws IOException, TimeoutException, InterruptedException {
         for (OutboxTables.Row row : rows) {
@@ -253,7 +260,8 @@ public final class OutboxRelay implements AutoCloseable {
                 message.exchange(), message.routingKey(), true, properties.build(), message.body());
     }
 
-    /// Ends it; what is not sent yet stays in the table. Waits for a message that is under way for some seconds at most.
+    /// Stops the relay; unsent messages stay in the table. Waits a few seconds at most for messages
+    /// in flight.
     @Override
     public void close() {
         closed = true;

@@ -15,20 +15,22 @@ import java.util.UUID;
 
 import javax.sql.DataSource;
 
-/// The tables of an outbox, as its relay uses them.
+/// The relay's access to the outbox tables.
 ///
-/// A message gets its number when it is about to be published, not when it is written: a transaction that takes long would commit a number far below those that are in the queue
-/// already, and a queue takes such a one for a duplicate. The numbers and the publisher's name live in the database, so that they go on wherever it goes.
+/// A message gets its sequence number just before it is published, not when it is written.
+/// Otherwise a long transaction could commit a number far below those already in the queue, and the
+/// queue would drop the message as a duplicate. The sequence and the publisher name are stored in
+/// the database, so they move with it.
 final class OutboxTables {
 
-    /// Bodies in memory together, unless one alone is larger.
+    /// Max total size of the bodies in one batch. A single body may exceed it.
     private static final long MAX_BYTES = 8 << 20;
 
     private static final int FETCH_SIZE = 20;
 
     private final DataSource database;
 
-    /// @param messageId the same whenever it is sent
+    /// @param messageId stays the same across retries
     record Row(long id, long sequence, String messageId, String publisher, OutboxMessage message) {}
 
     OutboxTables(DataSource database) {
@@ -69,7 +71,7 @@ final class OutboxTables {
         new OutboxTables(database).initPublisherName();
     }
 
-    /// Gives the publisher a name that no other database has.
+    /// Assigns a publisher name that is unique to this database.
     private void initPublisherName() throws SQLException {
         try (Connection connection = database.getConnection();
                 Statement insert = connection.createStatement()) {
@@ -80,18 +82,18 @@ final class OutboxTables {
                 connection.commit();
             }
         } catch (SQLException failed) {
-            // Another instance of the service has just done it.
+            // Another instance of the service has just inserted the row.
             if (!BarrierTable.isDuplicate(failed)) {
                 throw failed;
             }
         }
     }
 
-    /// Gives numbers to the next messages.
+    /// Assigns sequence numbers to the next messages.
     ///
-    /// @param excludedIds ids of messages that are left as they are
-    /// @return the first of those that have one, in order; also from an earlier call, if they were
-    ///     not [#deleteSent]
+    /// @param excludedIds the ids of messages to skip
+    /// @return the first messages that have a sequence number, in order, including those from
+    ///     earlier calls that were not passed to [#deleteSent]
     List<Row> nextBatch(int max, Set<Long> excludedIds) throws SQLException {
         try (Connection connection = database.getConnection()) {
             boolean autoCommit = connection.getAutoCommit();
@@ -113,7 +115,7 @@ final class OutboxTables {
             throws SQLException {
         String publisher;
         long lastSequence;
-        // Other instances of the service wait here.
+        // This row lock serializes the instances of the service.
         try (PreparedStatement lock =
                         connection.prepareStatement(
                                 "select name, last_number from outbox_publisher where id = 1 for update");
@@ -192,12 +194,13 @@ final class OutboxTables {
         return rows;
     }
 
-    /// They are where they belong.
+    /// Deletes messages that the broker has confirmed.
     void deleteSent(List<Row> rows) throws SQLException {
         updateEach("delete from outbox_message where id = ?", rows);
     }
 
-    /// Nobody took them. They come again, with a new number: the old one may be too far behind by then.
+    /// Makes returned or rejected messages get a new sequence number, because the old one may be
+    /// outside the deduplication window by the time of the retry.
     void resetSequence(List<Row> rows) throws SQLException {
         updateEach("update outbox_message set number = null where id = ?", rows);
     }

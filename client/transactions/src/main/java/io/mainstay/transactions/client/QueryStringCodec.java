@@ -10,12 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The query of an address.
+/// Parses and formats URL query strings.
 final class QueryStringCodec {
 
     private QueryStringCodec() {}
 
-    /// Of a field that is there twice, the last one: a node puts its own behind those of the address.
+    /// The last value of a repeated field wins, because the node appends its fields after those
+    /// already in the URL.
     static Map<String, String> parse(@Nullable String query) {
         Map<String, String> fields = new HashMap<>();
         if (query != null) {
@@ -35,7 +36,7 @@ final class QueryStringCodec {
         return URLDecoder.decode(text, StandardCharsets.UTF_8);
     }
 
-    /// The reverse of [#parse], in order of the names.
+    /// The inverse of [#parse]. Sorts the fields by name.
     static String format(Map<String, String> fields) {
         return new TreeMap<>(fields)
                 .entrySet().stream()
@@ -43,7 +44,7 @@ final class QueryStringCodec {
                         .collect(Collectors.joining("&"));
     }
 
-    /// The address with what tells a branch who calls it.
+    /// Appends the parameters that identify a branch call to a URL.
     static String appendBranchCall(String address, Barrier.Call call) {
         return address
                 + (address.contains("?") ? "&" : "?")

@@ -6,7 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Actions, one after the other, each with a compensation that is called if a later one fails. Not thread-safe.
+/// Builds a saga: a sequence of actions, each with a compensation that is called if a later action
+/// fails. Not thread-safe.
 public final class Saga {
 
     private final TransactionClient client;
@@ -24,38 +25,40 @@ public final class Saga {
         fields.put("trans_type", "saga");
     }
 
-    /// @param action address that is called with the payload
-    /// @param compensation address that undoes it; empty: there is nothing to undo
+    /// Adds a step.
+    ///
+    /// @param action the URL to call with the payload
+    /// @param compensation the URL that undoes the action; empty if there is nothing to undo
     public Saga step(String action, String compensation, String payload) {
         steps.add(Map.of("action", action, "compensate", compensation));
         payloads.add(payload);
         return this;
     }
 
-    /// All actions are called at once, but for those that [#after] has wait.
+    /// Runs all actions concurrently, except for dependencies declared with [#after].
     public Saga concurrent() {
         custom.put("concurrent", true);
         return this;
     }
 
-    /// The step is called when the others are done.
+    /// Makes a step wait until the other steps have completed.
     ///
-    /// @param step from 0, as `others`
+    /// @param step the zero-based index of the step; `others` are indexes too
     public Saga after(int step, Integer... others) {
         dependencies.put(Integer.toString(step), List.of(others));
         custom.put("orders", dependencies);
         return this;
     }
 
-    /// If it has not succeeded by then, it is undone.
+    /// Compensates the saga if it has not succeeded within the timeout.
     public Saga timeout(Duration timeout) {
         fields.put("timeout_to_fail", Math.max(1, timeout.toSeconds()));
         return this;
     }
 
-    /// Returns when the node has taken it, for ever.
+    /// Submits the saga, and returns once the node has stored it durably.
     ///
-    /// @return its gid
+    /// @return the gid
     public String submit() throws TransactionException {
         fields.put("steps", steps);
         fields.put("payloads", payloads);
@@ -64,10 +67,11 @@ public final class Saga {
         return gid;
     }
 
-    /// Returns when it has succeeded.
+    /// Submits the saga and waits until it has succeeded.
     ///
-    /// @throws TransactionException.Failed if it was undone
-    /// @throws TransactionException.Undecided if a service does not answer: the node goes on
+    /// @throws TransactionException.Failed if the saga was compensated
+    /// @throws TransactionException.Undecided if a service does not respond; the node continues the
+    ///     saga
     public String submitAndWait() throws TransactionException {
         fields.put("wait_result", true);
         return submit();

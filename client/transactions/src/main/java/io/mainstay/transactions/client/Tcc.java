@@ -4,7 +4,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Branches that reserve something, and are all confirmed or all cancelled.
+/// A TCC (try, confirm, cancel) transaction: each branch reserves something, and then all branches
+/// are confirmed or all are cancelled.
 ///
 /// ```java
 /// try (Tcc tcc = client.tcc()) {
@@ -13,7 +14,7 @@ import java.util.Map;
 ///     tcc.confirm();
 /// }
 /// ```
-/// What is closed without [#confirm] is cancelled. Not thread-safe.
+/// Closing the transaction without [#confirm] cancels it. Not thread-safe.
 public final class Tcc implements AutoCloseable {
 
     private static final String TYPE = "tcc";
@@ -28,7 +29,8 @@ public final class Tcc implements AutoCloseable {
         this.gid = gid;
     }
 
-    /// @param timeout after which the node cancels it unless it is decided; zero: as the node is set
+    /// @param timeout the node cancels the transaction if it is undecided after this time; zero
+    ///     uses the node's setting
     static Tcc begin(TransactionClient client, String gid, Duration timeout)
             throws TransactionException {
         Map<String, Object> fields = new HashMap<>(Map.of("gid", gid, "trans_type", TYPE));
@@ -43,21 +45,24 @@ public final class Tcc implements AutoCloseable {
         return gid;
     }
 
-    /// Calls the branch now, when the node knows how to undo it.
+    /// Registers the branch with the node, then calls its try operation.
     ///
-    /// @param attempt address that reserves; the three are called with the payload
-    /// @return what it answered
-    /// @throws TransactionException if it could not, or nobody knows: leave the block, and everything is cancelled
+    /// @param attempt the URL of the try operation; all three URLs are called with the payload
+    /// @return the response body of the try operation
+    /// @throws TransactionException if the try failed or its outcome is unknown; exit the
+    ///     try-with-resources block to cancel all branches
     public String reserve(String attempt, String confirm, String cancel, String payload)
             throws TransactionException {
         return client.callBranch(attempt, register(confirm, cancel, payload), payload);
     }
 
-    /// Makes a branch known whose work is done in this process: do it behind [Barrier#of(Barrier.Call)].
+    /// Registers a branch whose try operation runs in this process. Run it behind
+    /// [Barrier#of(Barrier.Call)].
     ///
-    /// @param confirm address that is called if the transaction is confirmed; empty: there is nothing to confirm
-    /// @param cancel address that is called if it is not, also if the work was never done
-    /// @return the call that the work answers
+    /// @param confirm the URL to call if the transaction is confirmed; empty if there is nothing to
+    ///     confirm
+    /// @param cancel the URL to call otherwise, even if the try operation never ran
+    /// @return the branch call from which to create the barrier
     public Barrier.Call register(String confirm, String cancel, String payload)
             throws TransactionException {
         String branch = String.format("%02d", ++branches);
@@ -73,14 +78,17 @@ public final class Tcc implements AutoCloseable {
         return new Barrier.Call(TYPE, gid, branch, "try");
     }
 
-    /// Decides that all of it happens. It is done when the node has called the branches, which may be later.
+    /// Commits the transaction. The node confirms the branches, possibly after this method has
+    /// returned.
     public void confirm() throws TransactionException {
-        // Even if the answer is lost: the node has decided, or it cancels by itself.
+        // Set first, in case the response is lost: the node has either committed or will cancel on
+        // timeout.
         decided = true;
         client.callCoordinator("submit", Map.of("gid", gid, "trans_type", TYPE));
     }
 
-    /// Cancels what was not confirmed. If the node does not hear of it, it does so when its time is over.
+    /// Cancels the transaction unless it was confirmed. If the request does not reach the node, the
+    /// node cancels on timeout.
     @Override
     public void close() throws TransactionException {
         if (!decided) {

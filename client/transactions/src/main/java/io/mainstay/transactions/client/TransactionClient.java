@@ -19,7 +19,7 @@ import java.util.UUID;
 
 import javax.sql.DataSource;
 
-/// Begins transactions at a Mainstay node, or at a dtm server: both have the same API.
+/// Begins distributed transactions on a Mainstay node or a dtm server; both have the same API.
 ///
 /// ```java
 /// TransactionClient client = TransactionClient.to("http://localhost:36789");
@@ -28,12 +28,12 @@ import javax.sql.DataSource;
 ///         .step("lb://payment/charge", "lb://payment/refund", json)
 ///         .submit();
 /// ```
-/// Thread-safe; its calls wait for their answers.
+/// Thread-safe. All calls block until the response arrives.
 public final class TransactionClient {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
-    /// A node answers who waits for the end of a transaction within 35 s.
+    /// A node responds within 35 s to a request that waits for a transaction's result.
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(45);
 
     private static final int MAX_ATTEMPTS = 3;
@@ -55,7 +55,8 @@ public final class TransactionClient {
         this.authorization = authorization;
     }
 
-    /// @param node as `http://localhost:36789`; with `user:password@` before the host where the node has users
+    /// @param node such as `http://localhost:36789`; put `user:password@` before the host if the
+    ///     node requires authentication
     public static TransactionClient to(String node) {
         URI uri = URI.create(node);
         String user = uri.getUserInfo();
@@ -70,39 +71,44 @@ public final class TransactionClient {
                 URI.create(uri.getScheme() + "://" + host + "/api/dtmsvr/"), authorization);
     }
 
-    /// Actions that are undone if a later one fails.
+    /// Creates a saga with a random gid.
     public Saga saga() {
         return saga(newGid());
     }
 
-    /// @param gid names the transaction: whoever sends it twice means the same one
+    /// @param gid the global transaction id; submitting the same gid twice refers to the same
+    ///     transaction
     public Saga saga(String gid) {
         return new Saga(this, gid);
     }
 
-    /// Reservations that are all confirmed or all cancelled.
+    /// Begins a TCC transaction with the node's default timeout.
     public Tcc tcc() throws TransactionException {
         return tcc(Duration.ZERO);
     }
 
-    /// @param timeout after which everything is cancelled unless it is confirmed, whole seconds; zero: as the node is set
+    /// @param timeout in whole seconds; the node cancels the transaction if it is not confirmed by
+    ///     then. Zero uses the node's setting
     public Tcc tcc(Duration timeout) throws TransactionException {
         return Tcc.begin(this, newGid(), timeout);
     }
 
-    /// Calls that follow a local transaction, and are made if and only if that is committed.
+    /// Creates a transactional message: calls that are made if and only if a local transaction
+    /// commits.
     ///
-    /// @param check an address of this service that answers with [Barrier#wasCommitted]
+    /// @param check the check-back URL of this service, which responds with the result of
+    ///     [Barrier#wasCommitted]
     public Message message(String check) {
         return new Message(this, newGid(), check);
     }
 
-    /// Tells the node what this service has done, by the rows of its barriers; the node compares it
-    /// with its log, and shows what does not agree until the next report. A Mainstay node only.
+    /// Reports this service's completed branches, read from its barrier table. The node compares
+    /// them with its transaction log and shows the discrepancies until the next report. Not
+    /// supported by dtm.
     ///
-    /// @param service as addresses of its branches begin: `lb://stock`
-    /// @param window how far back
-    /// @return where they do not agree
+    /// @param service the prefix of this service's branch URLs, such as `lb://stock`
+    /// @param window the period to report, up to now
+    /// @return the discrepancies
     public List<Discrepancy> report(DataSource database, String service, Duration window)
             throws TransactionException, SQLException {
         return BarrierReport.parseDiscrepancies(callCoordinator("report", BarrierReport.read(database, service, window)));
@@ -112,11 +118,13 @@ public final class TransactionClient {
         return UUID.randomUUID().toString();
     }
 
-    /// Asks the node; again if the answer was lost, since each of its calls may come twice.
+    /// Sends a request to the node. Retries if the response is lost, which is safe because all
+    /// requests are idempotent.
     ///
-    /// @return its answer
-    /// @throws TransactionException.Failed if it said no
-    /// @throws TransactionException.Undecided if it said nothing, or that the transaction goes on
+    /// @return the response body
+    /// @throws TransactionException.Failed if the node reports a failure
+    /// @throws TransactionException.Undecided if there is no response, or the transaction is still
+    ///     in progress
     String callCoordinator(String call, Map<String, Object> fields) throws TransactionException {
         HttpRequest request =
                 request(base.resolve(call))
@@ -148,7 +156,7 @@ public final class TransactionClient {
         String message = "%s returned HTTP %d: %s".formatted(call, response.statusCode(), response.body());
         switch (response.statusCode()) {
             case OK -> {
-                // As it should be.
+                // Success.
             }
             case FAILURE -> throw new TransactionException.Failed(message);
             case ONGOING, UNAVAILABLE -> throw new TransactionException.Undecided(message);
@@ -156,10 +164,10 @@ public final class TransactionClient {
         }
     }
 
-    /// Calls a branch from here, as a node would.
+    /// Calls a branch directly, in the same way as a node.
     ///
-    /// @return what it answered
-    /// @throws TransactionException if the answer is no success
+    /// @return the response body
+    /// @throws TransactionException if the call did not succeed
     String callBranch(String address, Barrier.Call call, String payload) throws TransactionException {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(QueryStringCodec.appendBranchCall(address, call)))

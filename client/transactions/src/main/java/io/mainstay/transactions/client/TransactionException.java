@@ -1,6 +1,6 @@
 package io.mainstay.transactions.client;
 
-/// A transaction did not go as it was asked.
+/// Signals that a transaction did not complete as requested.
 public class TransactionException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -12,7 +12,7 @@ public class TransactionException extends Exception {
         super(message, cause);
     }
 
-    /// It does not happen: everything that was done is undone, or will be.
+    /// The transaction failed. All its work has been rolled back, or will be.
     public static final class Failed extends TransactionException {
         private static final long serialVersionUID = 1L;
 
@@ -21,7 +21,8 @@ public class TransactionException extends Exception {
         }
     }
 
-    /// It is not at its end, or nobody knows: the node goes on with it. Asking again with the same gid is safe.
+    /// The transaction is still in progress, or its outcome is unknown. The node continues it.
+    /// Retrying with the same gid is safe.
     public static final class Undecided extends TransactionException {
         private static final long serialVersionUID = 1L;
 

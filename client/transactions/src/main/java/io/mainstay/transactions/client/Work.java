@@ -3,7 +3,8 @@ package io.mainstay.transactions.client;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/// What a branch does in its database, in the transaction of the connection. It neither commits nor rolls back.
+/// A branch's database work, run in the connection's current transaction. It must not commit or
+/// roll back.
 @FunctionalInterface
 public interface Work {
 

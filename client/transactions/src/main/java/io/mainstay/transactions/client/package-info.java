@@ -1,4 +1,5 @@
-/// Transactions across services, for the services: begin them with [TransactionClient], take part in them with [Barrier]. Needs nothing but the JDK.
+/// Client for distributed transactions across services. Begin a transaction with
+/// [TransactionClient], and implement its branches with [Barrier]. Depends only on the JDK.
 @NullMarked
 package io.mainstay.transactions.client;
 

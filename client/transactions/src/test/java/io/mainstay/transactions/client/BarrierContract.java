@@ -23,7 +23,7 @@ import java.util.concurrent.Future;
 
 import javax.sql.DataSource;
 
-/// The rules of the barrier against a real database: each has a subclass.
+/// Contract tests for the barrier against a real database. Each database has a subclass.
 @Timeout(180)
 abstract class BarrierContract {
 
@@ -157,7 +157,8 @@ abstract class BarrierContract {
         assertThat(Barrier.ofMessage(gid).wasCommitted(source)).isTrue();
     }
 
-    /// Calls that are lost, late, doubled and out of order: the action counts if it came first.
+    /// Calls are lost, delayed, duplicated and reordered. The action takes effect only if it
+    /// arrives first.
     @Test
     void anyOrderOfCallsLeavesAllOrNothing() throws SQLException {
         SplittableRandom random = new SplittableRandom(42);

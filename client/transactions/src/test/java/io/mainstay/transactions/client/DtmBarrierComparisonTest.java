@@ -13,7 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Why there is a barrier of our own: that of dtm's Java client leaves no mark of a saga's compensation that came before its action.
+/// Shows the reason for Mainstay's own barrier: the one in dtm's Java client does not record a saga
+/// compensation that arrives before its action.
 class DtmBarrierComparisonTest {
 
     private final JdbcDataSource source = new JdbcDataSource();

@@ -17,7 +17,7 @@ import java.util.Set;
 
 import javax.sql.DataSource;
 
-/// What an outbox keeps in each of the databases.
+/// Tests the outbox tables against each database.
 class OutboxTablesTest {
 
     @TempDir Path directory;
@@ -55,7 +55,7 @@ class OutboxTablesTest {
                     .containsExactly("one", "two");
             assertThat(sequences(first)).containsExactly(1L, 2L);
 
-            // The service is started again before anything is confirmed.
+            // The service restarts before any message is confirmed.
             Outbox.createTables(database);
             add(database, "three", true);
             List<OutboxTables.Row> again = new OutboxTables(database).nextBatch(10, Set.of());

@@ -22,12 +22,13 @@ import java.util.concurrent.TimeUnit;
 
 import javax.sql.DataSource;
 
-/// A database of its own for a test: H2 in this process, or a server of the machine's packages with a folder and a port of its own.
+/// A private database for one test: in-process H2, or a locally installed server with its own
+/// directory and port.
 final class TestDatabase implements AutoCloseable {
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
-    /// Their servers refuse to run as root.
+    /// The database servers refuse to run as root.
     private static final String USER = "nobody";
 
     enum Kind {
@@ -48,7 +49,7 @@ final class TestDatabase implements AutoCloseable {
         return source;
     }
 
-    /// Skips the test where there is no such server, but not in CI.
+    /// Skips the test if the server is not installed, except in CI.
     static TestDatabase start(Kind kind, Path directory) throws Exception {
         return switch (kind) {
             case H2 -> h2(directory.getFileName().toString());
@@ -93,7 +94,7 @@ final class TestDatabase implements AutoCloseable {
     private static TestDatabase mariadb(Path directory) throws Exception {
         String mariadbd = findProgram("mariadbd", "/usr/sbin");
         Path data = open(directory).resolve("data");
-        // It needs no tables of its own where everybody may do everything.
+        // No system tables are needed, because access control is disabled.
         run(directory, "mkdir", data.toString());
         int port = freePort();
         Process server =

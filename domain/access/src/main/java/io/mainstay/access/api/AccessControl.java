@@ -7,53 +7,58 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The users of the cluster. Thread-safe; nothing here blocks, and a consumer is called once, on
-/// any thread.
+/// Manages and authenticates the users of the cluster. Thread-safe. No method blocks, and each
+/// callback is called once, on any thread.
 ///
-/// Without users everything is open; a node lets that happen on loopback only. With users at least
-/// one is an [Role#ADMIN], messaging and all that concerns users ask for credentials, and the other
-/// ports do if they are closed: see [PortAuthPolicy].
+/// Without users nothing requires credentials; a node allows that on loopback only. With users, at
+/// least one is an [Role#ADMIN], and messaging and user management require credentials. The other
+/// ports require them only if they are closed: see [PortAuthPolicy].
 public interface AccessControl {
 
-    /// Whether there are users.
+    /// Returns whether any user exists.
     boolean isAuthRequired();
 
-    /// Which of the other ports ask for credentials.
+    /// Returns which non-messaging ports require credentials.
     PortAuthPolicy portPolicy();
 
-    /// Has ports ask for credentials. Refused where there are no users: nobody could show any.
+    /// Makes the ports require credentials. Rejected if there are no users, because no client could
+    /// authenticate.
     void closePorts(Collection<AuthPort> ports, Consumer<AccessOutcome> done);
 
-    /// Lets everybody in, now and when users are made later.
+    /// Allows anonymous access on the ports, even after more users are created.
     void openPorts(Collection<AuthPort> ports, Consumer<AccessOutcome> done);
 
-    /// Raft offset of the last change of users, tokens or ports: what was found of credentials before may be otherwise since.
+    /// Returns the raft offset of the last change to users, tokens or ports. When it changes,
+    /// earlier verification results may be stale.
     long revision();
 
-    /// `changed` runs after each change of users, tokens or ports, when readers see it, on the thread that makes all changes: it must be quick and not throw.
+    /// Registers a listener that runs after each change to users, tokens or ports has become
+    /// visible to readers. It runs on the apply thread, so it must be quick and must not throw.
     void onChange(Runnable changed);
 
-    /// What is known of a password without hashing it: for event loops. Never
-    /// [VerificationResult.Granted] for a password that was changed since.
+    /// Checks a password against the cache without hashing it, so it is safe on an event loop.
+    /// Never returns [VerificationResult.Granted] for a password that has since been changed.
     VerificationResult checkCachedPassword(String user, String password);
 
-    /// Checks a password by its hash, which takes tens of milliseconds, on another thread.
+    /// Checks a password against its hash on another thread. Hashing takes tens of milliseconds.
     void checkPassword(String user, String password, Consumer<VerificationResult> done);
 
-    /// Checks a token. Cheap: a token is random, so that a plain digest protects it.
+    /// Checks a token. This is cheap: tokens are random, so a plain digest protects them.
     VerificationResult checkToken(String token);
 
-    /// All users by name.
+    /// Returns all users, sorted by name.
     List<UserInfo> users();
 
     Optional<UserInfo> user(String name);
 
-    /// Makes the user, or changes role and password of the one that is there; its tokens and its
-    /// namespaces stay. A new user is bound to no namespace, and who becomes an ADMIN is bound no
-    /// more. A new user who is not a CLIENT closes the whole node ([PortAuthPolicy#closeAll]).
+    /// Creates a user, or changes the role and password of an existing one, which keeps its tokens
+    /// and namespaces. A new user has no namespace restriction, and a user that becomes an ADMIN
+    /// loses it. Creating a user other than a CLIENT closes the whole node
+    /// ([PortAuthPolicy#closeAll]).
     void putUser(String name, Role role, String password, Consumer<AccessOutcome> done);
 
-    /// As above, and binds the user to these namespaces only; none: to all. An ADMIN cannot be bound.
+    /// Creates or changes a user, and restricts it to `namespaces` (empty: unrestricted). An ADMIN
+    /// cannot be restricted.
     void putUser(
             String name,
             Role role,
@@ -61,55 +66,57 @@ public interface AccessControl {
             String password,
             Consumer<AccessOutcome> done);
 
-    /// Changes the password only, whatever becomes of the role meanwhile.
+    /// Changes only the password, so a concurrent role change is not overwritten.
     void changePassword(String name, String password, Consumer<AccessOutcome> done);
 
-    /// By which a user signs in with SCRAM; mostly none. Who gets another password gets new ones for it.
+    /// Returns the user's SCRAM secrets, usually none. A password change regenerates them.
     List<ScramSecret> scramSecrets(String name);
 
-    /// Gives a user who is there a secret for SCRAM in the place of the one for that mechanism, which may be that of another password than the user's.
+    /// Replaces the SCRAM secret of an existing user for one mechanism. The secret may be derived
+    /// from a password other than the user's.
     ///
-    /// @param secret `null`: none any more
+    /// @param secret `null` removes the secret
     void putScram(
             String name,
             String mechanism,
             @Nullable ScramSecret secret,
             Consumer<AccessOutcome> done);
 
-    /// Changes the role only; who becomes an ADMIN is bound to no namespace any more.
+    /// Changes only the role. A user that becomes an ADMIN loses its namespace restriction.
     void changeRole(String name, Role role, Consumer<AccessOutcome> done);
 
-    /// Changes role and namespaces in one step, so that nobody is for a moment more than they shall be.
+    /// Changes role and namespaces atomically, so that the user never has more permissions than
+    /// intended.
     void changeRole(String name, Role role, List<String> namespaces, Consumer<AccessOutcome> done);
 
-    /// Binds the user to these namespaces only; none: to all. An ADMIN cannot be bound.
+    /// Restricts the user to `namespaces` (empty: unrestricted). An ADMIN cannot be restricted.
     void changeNamespaces(String name, List<String> namespaces, Consumer<AccessOutcome> done);
 
-    /// Makes the user, or changes the one that is there, as RabbitMQ's management does: tags
-    /// instead of a role. The role is the one that the tags amount to ([UserTags#role]), unless the
-    /// user's present one amounts to the same tags: then it and the namespaces stay. Closes nothing
-    /// but messaging.
+    /// Creates or changes a user the way RabbitMQ's management API does, with tags instead of a
+    /// role. The role is derived from the tags ([UserTags#role]). If the user's current role
+    /// already maps to the same tags, the role and the namespaces are kept. Makes only messaging
+    /// require credentials.
     ///
     /// @param name see [AccessLimits#isValidRabbitName]
     void putTaggedUser(
             String name, List<String> tags, UserSecret secret, Consumer<AccessOutcome> done);
 
-    /// The hash of a user's password, for definitions that are taken elsewhere: to be shown to an ADMIN only. Empty if there is no such user, or no
-    /// password is right.
+    /// Returns a user's password hash for a definitions export. Only an ADMIN may see it. Empty if
+    /// the user does not exist or has no password.
     Optional<UserSecret.Hashed> passwordHash(String name);
 
-    /// Removes a user and its tokens. The last admin goes last.
+    /// Removes a user and its tokens. The last admin can be removed only after all other users.
     void removeUser(String name, Consumer<AccessOutcome> done);
 
-    /// Keeps a token under a label of its user, in place of an older one with that label. The token comes from
-    /// [#newToken] and is never shown again.
+    /// Stores a token under a label of its user, replacing any token with that label. The token
+    /// comes from [#newToken] and cannot be read back.
     void putToken(String user, String label, String token, Consumer<AccessOutcome> done);
 
     void removeToken(String user, String label, Consumer<AccessOutcome> done);
 
-    /// A fresh secret of 256 random bits.
+    /// Generates a secret of 256 random bits.
     String newToken();
 
-    /// A fresh password of 144 random bits that needs no quoting in a shell or URL.
+    /// Generates a password of 144 random bits that needs no quoting in a shell or URL.
     String newPassword();
 }

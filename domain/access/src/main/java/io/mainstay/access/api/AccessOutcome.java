@@ -1,30 +1,32 @@
 package io.mainstay.access.api;
 
-/// What became of a change of users.
+/// The outcome of a change to users, tokens or ports.
 public sealed interface AccessOutcome {
 
-    /// Committed and visible.
+    /// The change is committed and visible.
     ///
-    /// @param revision raft offset in `meta` of the last change of users
+    /// @param revision raft offset in `meta` of the last change to users
     record Done(long revision) implements AccessOutcome {}
 
     /// There is no such user or token; nothing was changed.
     record NotFound() implements AccessOutcome {}
 
-    /// Certainly nothing was changed.
+    /// The change definitely did not happen.
     record Rejected(Reason reason, String message) implements AccessOutcome {}
 
-    /// It may or may not have happened. The same call again is safe: each names the state that it wants.
+    /// The change may or may not have happened. A retry is safe, because every call specifies its
+    /// target state.
     record Unknown(String message) implements AccessOutcome {}
 
     enum Reason {
-        /// A name, label, password or namespace breaks [AccessLimits], or an ADMIN was to be bound.
+        /// A name, label, password or namespace violates [AccessLimits], or the change would
+        /// restrict an ADMIN to namespaces.
         INVALID,
-        /// Afterwards nobody could administer the users that remain.
+        /// The change would leave users without an admin.
         LAST_ADMIN,
-        /// A bound of [AccessLimits] is reached.
+        /// A limit of [AccessLimits] is reached.
         LIMIT,
-        /// No leader, overload, or the disk is full; try again later.
+        /// There is no leader, the node is overloaded, or the disk is full. Retry later.
         UNAVAILABLE
     }
 }

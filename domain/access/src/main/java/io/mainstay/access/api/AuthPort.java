@@ -4,15 +4,18 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
 
-/// What stays open when somebody makes users of messaging, until it is closed by name or with the whole node. Messaging is no part of
-/// this: its ports, and what the admin API says of it, ask for credentials as soon as there are users. Numbers are on disk, as bits, and are
-/// never used again.
+/// A non-messaging port on which authentication can be turned on (closed) or off (open).
+///
+/// Creating messaging users leaves these ports open until they are closed by name or together with
+/// the whole node. Messaging is not listed: its ports and its part of the admin API require
+/// credentials as soon as users exist. The numbers are stored on disk as bits and must never be
+/// reused.
 public enum AuthPort {
     /// Eureka's REST protocol.
     EUREKA(1),
     /// The streaming protocol.
     GRPC(2),
-    /// Admin API, console and metrics, as far as they concern neither users nor messaging.
+    /// The admin API, console and metrics, except the parts for users and messaging.
     HTTP(4),
     /// ZooKeeper's protocol.
     ZOOKEEPER(8);
@@ -23,17 +26,17 @@ public enum AuthPort {
         this.bit = bit;
     }
 
-    /// One bit of a byte on disk.
+    /// Returns this port's bit in the stored bit mask (one byte).
     public int bit() {
         return bit;
     }
 
-    /// Its name in configuration, commands and answers.
+    /// Returns the name used in configuration, commands and responses.
     public String externalName() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /// The port of a [#externalName], or `null` if there is none.
+    /// Returns the port with that [#externalName], or `null`.
     public static @Nullable AuthPort of(String externalName) {
         for (AuthPort port : values()) {
             if (port.externalName().equals(externalName)) {

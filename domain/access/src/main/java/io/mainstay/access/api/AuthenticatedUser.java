@@ -2,17 +2,17 @@ package io.mainstay.access.api;
 
 import java.util.List;
 
-/// Somebody who has shown who they are.
+/// A user whose credentials were verified.
 ///
-/// @param namespaces those that they are bound to, sorted; none: they are bound to none and reach all
-/// @param tags see [UserTags]; mostly none
+/// @param namespaces the namespaces that the user is restricted to, sorted; empty if unrestricted
+/// @param tags see [UserTags]; usually empty
 public record AuthenticatedUser(String user, Role role, List<String> namespaces, List<String> tags) {
     public AuthenticatedUser {
         namespaces = List.copyOf(namespaces);
         tags = List.copyOf(tags);
     }
 
-    /// Somebody without tags.
+    /// Creates a user without tags.
     public AuthenticatedUser(String user, Role role, List<String> namespaces) {
         this(user, role, namespaces, List.of());
     }

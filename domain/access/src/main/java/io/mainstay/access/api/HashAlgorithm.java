@@ -5,13 +5,15 @@ import org.jspecify.annotations.Nullable;
 import java.util.Base64;
 import java.util.regex.Pattern;
 
-/// How the hash of a password in definitions was made. Those of RabbitMQ are base64 of a salt of 4 bytes and the digest of salt and password;
-/// they are checked, and replaced by ours at the first log-in.
+/// The algorithm of a password hash in a definitions file. A RabbitMQ hash is the base64 of a
+/// 4-byte salt followed by the digest of salt and password. Such a hash is verified as it is, and
+/// replaced by an Argon2id hash at the first login.
 public enum HashAlgorithm {
     SHA_256("rabbit_password_hashing_sha256", "SHA-256", 32),
     SHA_512("rabbit_password_hashing_sha512", "SHA-512", 64),
     MD_5("rabbit_password_hashing_md5", "MD5", 16),
-    /// Ours; definitions of this node carry it, and only such as this node makes are taken back: its parameters cost memory.
+    /// Mainstay's own algorithm, used in exported definitions. An import accepts only the
+    /// parameters that this node uses, because they determine the memory cost.
     ARGON_2("mainstay_argon2id", "", 0);
 
     public static final int SALT_BYTES = 4;
@@ -30,17 +32,17 @@ public enum HashAlgorithm {
         this.digestBytes = digestBytes;
     }
 
-    /// Its name in definitions.
+    /// Returns the name used in definitions files.
     public String externalName() {
         return externalName;
     }
 
-    /// The JDK's name of the digest; empty for ours.
+    /// Returns the JDK's name of the digest; empty for Argon2id.
     public String digest() {
         return digest;
     }
 
-    /// The algorithm of that name, or `null`.
+    /// Returns the algorithm with that name, or `null`.
     public static @Nullable HashAlgorithm of(String externalName) {
         for (HashAlgorithm algorithm : values()) {
             if (algorithm.externalName.equals(externalName)) {
@@ -50,7 +52,8 @@ public enum HashAlgorithm {
         return null;
     }
 
-    /// The algorithm whose hashes have this form, for definitions that do not name one; `null` if there is none.
+    /// Detects the algorithm from the format of a hash, for definitions that do not name one.
+    /// Returns `null` if no format matches.
     public static @Nullable HashAlgorithm detect(String hash) {
         for (HashAlgorithm algorithm : values()) {
             if (algorithm.matchesFormat(hash)) {
@@ -60,7 +63,7 @@ public enum HashAlgorithm {
         return null;
     }
 
-    /// Whether a hash has the form that this algorithm gives it.
+    /// Returns whether `hash` has the format of this algorithm.
     public boolean matchesFormat(String hash) {
         if (this == ARGON_2) {
             return ARGON_2_FORMAT.matcher(hash).matches();

@@ -5,13 +5,13 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// Which ports ask for credentials. Immutable.
+/// The ports that require credentials. Immutable.
 ///
-/// @param closed those that do
-/// @param keptOpen those that somebody opened by name: new users do not close them
+/// @param closed ports that require credentials
+/// @param keptOpen ports that an operator opened by name; creating users does not close them
 public record PortAuthPolicy(Set<AuthPort> closed, Set<AuthPort> keptOpen) {
 
-    /// As a node begins, and as it is without users.
+    /// The initial policy, with every port open, as on a node without users.
     public static final PortAuthPolicy OPEN = new PortAuthPolicy(Set.of(), Set.of());
 
     public PortAuthPolicy {
@@ -25,7 +25,8 @@ public record PortAuthPolicy(Set<AuthPort> closed, Set<AuthPort> keptOpen) {
         return Collections.unmodifiableSet(copy);
     }
 
-    /// After a user was made who is not one of messaging only: the whole node, but for what was opened by name.
+    /// Closes every port that was not opened by name. Used when a user other than a messaging-only
+    /// one is created.
     public PortAuthPolicy closeAll() {
         return new PortAuthPolicy(EnumSet.complementOf(mutable(keptOpen)), keptOpen);
     }
@@ -46,7 +47,7 @@ public record PortAuthPolicy(Set<AuthPort> closed, Set<AuthPort> keptOpen) {
         return new PortAuthPolicy(newClosed, newKeptOpen);
     }
 
-    /// After the last user went: nobody could show credentials any more.
+    /// Opens every port after the last user is removed, because no client could authenticate.
     public PortAuthPolicy withoutUsers() {
         return new PortAuthPolicy(Set.of(), keptOpen);
     }

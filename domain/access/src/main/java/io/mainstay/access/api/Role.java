@@ -2,17 +2,18 @@ package io.mainstay.access.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a user may do. Numbers are on disk and are never used again.
+/// The permissions of a user. The numbers are stored on disk and must never be reused.
 public enum Role {
-    /// Everything, users included.
+    /// May do everything, including user management.
     ADMIN(1),
-    /// Reads and changes everything but users.
+    /// May read and change everything except users.
     OPERATOR(2),
-    /// Reads everything but users.
+    /// May read everything except users.
     VIEWER(3),
-    /// An application: uses the services that the node offers, and not the admin API.
+    /// An application: may use the node's services, but not the admin API.
     SERVICE(4),
-    /// Messaging only, as far as permissions of virtual hosts and tags allow: what a user of RabbitMQ without a tag of an administrator is.
+    /// May use only messaging, as far as virtual host permissions and tags allow. Corresponds to a
+    /// RabbitMQ user without a management tag.
     CLIENT(5);
 
     private final int number;
@@ -21,12 +22,12 @@ public enum Role {
         this.number = number;
     }
 
-    /// One byte on disk.
+    /// Returns the number stored on disk (one byte).
     public int number() {
         return number;
     }
 
-    /// The role of a number, or `null` if there is none.
+    /// Returns the role with that number, or `null`.
     public static @Nullable Role ofNumber(int number) {
         for (Role role : values()) {
             if (role.number == number) {

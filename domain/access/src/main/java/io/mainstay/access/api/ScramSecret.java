@@ -7,18 +7,19 @@ import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What a server keeps of a password for SCRAM (RFC 5802): enough to check who knows it, and to prove that it knows it, too.
+/// The server-side SCRAM credentials of a password (RFC 5802): enough to verify a client's proof
+/// and to authenticate the server in return.
 ///
 /// @param mechanism `SCRAM-SHA-256` or `SCRAM-SHA-512`
-/// @param iterations of PBKDF2
+/// @param iterations the PBKDF2 iteration count
 public record ScramSecret(
         String mechanism, int iterations, byte[] salt, byte[] storedKey, byte[] serverKey) {
 
-    /// As RFC 5803 writes it.
+    /// The string format of RFC 5803.
     private static final Pattern FORMAT =
             Pattern.compile("(SCRAM-SHA-(?:256|512))\\$(\\d{1,9}):([^$]+)\\$([^:]+):(.+)");
 
-    /// `null` if the text is none.
+    /// Parses the RFC 5803 format. Returns `null` if the string does not match.
     public static @Nullable ScramSecret parse(String text) {
         Matcher matcher = FORMAT.matcher(text);
         if (!matcher.matches()) {
@@ -54,7 +55,7 @@ public record ScramSecret(
         return Arrays.hashCode(storedKey);
     }
 
-    /// Never the keys.
+    /// Omits the keys.
     @Override
     public String toString() {
         return mechanism;

@@ -2,13 +2,15 @@ package io.mainstay.access.api;
 
 import java.util.List;
 
-/// A user as others may see it: without any secret.
+/// The public view of a user, without secrets.
 ///
-/// @param namespaces those that the user is bound to, sorted; none: all. Always none for an ADMIN
-/// @param tags words of RabbitMQ's management that say more than the role, see [UserTags]; mostly none
-/// @param tokens labels of the tokens, sorted
-/// @param createdMs Unix time of the command that made it
-/// @param changedMs Unix time of the last change of role, password or namespaces
+/// @param namespaces the namespaces that the user is restricted to, sorted; empty if unrestricted,
+///     as an ADMIN always is
+/// @param tags RabbitMQ management tags, if the role does not imply them (see [UserTags]); usually
+///     empty
+/// @param tokens token labels, sorted
+/// @param createdMs Unix time of the command that created the user
+/// @param changedMs Unix time of the last change to role, password or namespaces
 public record UserInfo(
         String name,
         Role role,

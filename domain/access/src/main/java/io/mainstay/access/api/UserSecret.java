@@ -1,29 +1,30 @@
 package io.mainstay.access.api;
 
-/// What a user that comes from RabbitMQ shows at a log-in.
+/// The login secret of a RabbitMQ-style user: a password, a password hash, or none.
 public sealed interface UserSecret {
 
-    /// A password of 1 to [AccessLimits#MAX_PASSWORD_LENGTH] characters: shorter ones than ours are allowed there.
+    /// A password of 1 to [AccessLimits#MAX_PASSWORD_LENGTH] characters. RabbitMQ allows shorter
+    /// passwords than Mainstay does.
     record Password(String text) implements UserSecret {
-        /// Never the password.
+        /// Omits the password.
         @Override
         public String toString() {
             return "a password";
         }
     }
 
-    /// A hash as definitions carry it.
+    /// A password hash from a definitions file.
     ///
-    /// @param algorithm one of [HashAlgorithm], by its name there
-    /// @param hash as that algorithm writes it
+    /// @param algorithm the external name of a [HashAlgorithm]
+    /// @param hash in the format of that algorithm
     record Hashed(String algorithm, String hash) implements UserSecret {
-        /// Never the hash.
+        /// Omits the hash.
         @Override
         public String toString() {
             return algorithm;
         }
     }
 
-    /// No password is right.
+    /// No password: every password login fails.
     record None() implements UserSecret {}
 }

@@ -2,8 +2,9 @@ package io.mainstay.access.api;
 
 import java.util.List;
 
-/// The words by which RabbitMQ's management says what a user may do, and our roles. A user that was made there has tags and the role that they
-/// amount to; one that was made here has a role and the tags that it amounts to.
+/// Maps between RabbitMQ's user tags and roles. A user created through RabbitMQ's management API
+/// has tags and a role derived from them. A user created through the admin API has a role and tags
+/// derived from it.
 public final class UserTags {
 
     public static final String ADMINISTRATOR = "administrator";
@@ -11,12 +12,13 @@ public final class UserTags {
     public static final String POLICYMAKER = "policymaker";
     public static final String MANAGEMENT = "management";
 
-    /// May publish in the name of others: it says nothing about roles.
+    /// Allows publishing as another user. Does not affect the role.
     public static final String IMPERSONATOR = "impersonator";
 
     private UserTags() {}
 
-    /// What somebody with these tags is on the other ports. Other words than the four mean nothing there.
+    /// Returns the role that these tags grant on the non-messaging ports. Only the four management
+    /// tags count.
     public static Role role(List<String> tags) {
         if (tags.contains(ADMINISTRATOR)) {
             return Role.ADMIN;
@@ -26,7 +28,7 @@ public final class UserTags {
                 : Role.CLIENT;
     }
 
-    /// Tags of somebody who was given a role only.
+    /// Returns the tags that a role implies.
     public static List<String> of(Role role) {
         return switch (role) {
             case ADMIN -> List.of(ADMINISTRATOR);
@@ -36,7 +38,7 @@ public final class UserTags {
         };
     }
 
-    /// The tags that were given, or those of the role.
+    /// Returns the explicit tags if there are any, otherwise the tags that the role implies.
     public static List<String> of(Role role, List<String> explicitTags) {
         return explicitTags.isEmpty() ? of(role) : explicitTags;
     }

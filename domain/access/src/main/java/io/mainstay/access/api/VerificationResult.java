@@ -1,16 +1,16 @@
 package io.mainstay.access.api;
 
-/// What is known of credentials.
+/// The result of verifying credentials.
 public sealed interface VerificationResult {
 
     record Granted(AuthenticatedUser principal) implements VerificationResult {}
 
-    /// Wrong or unknown: a client is never told which.
+    /// The password is wrong or the user is unknown. The client never learns which.
     record Denied() implements VerificationResult {}
 
-    /// A password must be hashed first: ask [AccessControl#checkPassword].
+    /// The password must be hashed first: call [AccessControl#checkPassword].
     record NotCached() implements VerificationResult {}
 
-    /// Too many checks are under way; the client shall try again.
+    /// Too many checks are pending; the client should retry.
     record Unavailable() implements VerificationResult {}
 }

@@ -1,4 +1,5 @@
-/// Who may do what: users with one role each, and their tokens. Start with [AccessControl].
+/// Authentication and roles: users, each with one role, and their tokens. Start with
+/// [AccessControl].
 @NullMarked
 package io.mainstay.access.api;
 

@@ -6,15 +6,21 @@ import io.mainstay.access.api.Role;
 import java.util.List;
 import java.util.Set;
 
-/// A change of users. Secrets are hashed before they come here: the log never carries a password or token.
+/// A change to users, tokens or ports. Secrets are hashed beforehand, so the raft log never
+/// contains a password or token.
 public sealed interface AccessCommand {
 
-    /// The namespaces stay as they are; a new user has none and reaches all.
+    /// Creates or updates a user. An existing user keeps its namespaces; a new user is
+    /// unrestricted.
     ///
-    /// @param passwordHash Argon2id in its usual text form; empty: the password stays as it is, and the user must be there
+    /// @param passwordHash Argon2id in its standard string format; if empty, the user must exist
+    ///     and keeps its password
     record PutUser(String name, Role role, String passwordHash) implements AccessCommand {}
 
-    /// @param namespaces what the user is bound to, sorted, each once; empty: to nothing
+    /// Creates or updates a user and sets its namespaces.
+    ///
+    /// @param namespaces the namespaces that the user is restricted to, sorted and distinct; empty
+    ///     if unrestricted
     /// @param passwordHash as in [PutUser]
     record PutRestrictedUser(String name, Role role, List<String> namespaces, String passwordHash)
             implements AccessCommand {
@@ -23,7 +29,7 @@ public sealed interface AccessCommand {
         }
     }
 
-    /// Of a user who is there; role and password stay.
+    /// Sets the namespaces of an existing user. Role and password are unchanged.
     ///
     /// @param namespaces as in [PutRestrictedUser]
     record PutNamespaces(String name, List<String> namespaces) implements AccessCommand {
@@ -32,14 +38,15 @@ public sealed interface AccessCommand {
         }
     }
 
-    /// Of a user who is there; the role stays.
+    /// Sets the password of an existing user. The role is unchanged.
     ///
     /// @param passwordHash as in [PutUser]
     record PutPassword(String name, String passwordHash) implements AccessCommand {}
 
-    /// As [PutMessagingUser], but a new one closes the whole node. Of older logs only.
+    /// Like [PutMessagingUser], but creating a user closes the whole node. Occurs only in logs
+    /// written by older releases.
     ///
-    /// @param tags each once, in the order in which they were given
+    /// @param tags distinct, in the order given
     /// @param passwordHash never empty
     record PutTaggedUser(String name, List<String> tags, String passwordHash)
             implements AccessCommand {
@@ -48,9 +55,10 @@ public sealed interface AccessCommand {
         }
     }
 
-    /// Makes or replaces a user with tags; the role follows from them, or stays if it amounts to the same.
+    /// Creates or replaces a user with tags. The role is derived from the tags, unless the current
+    /// role already maps to the same tags.
     ///
-    /// @param tags each once, in the order in which they were given
+    /// @param tags distinct, in the order given
     /// @param passwordHash never empty
     record PutMessagingUser(String name, List<String> tags, String passwordHash)
             implements AccessCommand {
@@ -59,21 +67,22 @@ public sealed interface AccessCommand {
         }
     }
 
-    /// Ports that ask for credentials from now on.
+    /// Makes the ports require credentials.
     record ClosePorts(Set<AuthPort> ports) implements AccessCommand {
         public ClosePorts {
             ports = Set.copyOf(ports);
         }
     }
 
-    /// Ports that let everybody in, whatever users are made later.
+    /// Allows anonymous access on the ports, even after more users are created.
     record OpenPorts(Set<AuthPort> ports) implements AccessCommand {
         public OpenPorts {
             ports = Set.copyOf(ports);
         }
     }
 
-    /// Puts a better hash of the same password in the place of `oldHash`; nothing happens if the user has another one by now.
+    /// Replaces `oldHash` with a stronger hash of the same password. Has no effect if the user's
+    /// hash has changed in the meantime.
     record UpgradeHash(String name, String oldHash, String newHash) implements AccessCommand {}
 
     record RemoveUser(String name) implements AccessCommand {}

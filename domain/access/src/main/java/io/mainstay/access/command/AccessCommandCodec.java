@@ -17,25 +17,25 @@ import io.mainstay.common.Check;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
-/// The bytes of commands, version 1: a kind, then the fields in the order of the record, see
-/// [AccessFieldCodec].
+/// Encodes and decodes access commands. Version 1 is a kind byte followed by the fields in record
+/// order; see [AccessFieldCodec].
 ///
 /// ```
-/// 1 PutUser      role (1 byte), name, password hash
-/// 2 RemoveUser   name
-/// 3 PutToken     user, label, digest
-/// 4 RemoveToken  user, label
-/// 5 PutPassword  name, password hash
-/// 6 PutBoundUser role (1 byte), name, namespaces, password hash
-/// 7 PutNamespaces name, namespaces
-/// 8 PutTaggedUser name, tags, password hash
-/// 9 UpgradeHash   name, old hash, new hash
-/// 10 PutMessagingUser name, tags, password hash
-/// 11 ClosePorts   ports (1 byte, see [AccessFieldCodec])
-/// 12 OpenPorts    ports
+/// 1  PutUser            role (1 byte), name, password hash
+/// 2  RemoveUser         name
+/// 3  PutToken           user, label, digest
+/// 4  RemoveToken        user, label
+/// 5  PutPassword        name, password hash
+/// 6  PutRestrictedUser  role (1 byte), name, namespaces, password hash
+/// 7  PutNamespaces      name, namespaces
+/// 8  PutTaggedUser      name, tags, password hash
+/// 9  UpgradeHash        name, old hash, new hash
+/// 10 PutMessagingUser   name, tags, password hash
+/// 11 ClosePorts         ports (1 byte)
+/// 12 OpenPorts          ports
 /// ```
-/// A kind keeps its bytes for ever, so that every log that was written can be read; what needs
-/// other bytes gets a new kind.
+/// The encoding of a kind never changes, so every existing log stays readable. A different encoding
+/// needs a new kind.
 public final class AccessCommandCodec {
 
     public static final int VERSION = 1;
@@ -113,7 +113,7 @@ public final class AccessCommandCodec {
         return ByteBuffer.wrap(out.toByteArray());
     }
 
-    /// A failed check if the bytes are not a command of that version.
+    /// Decodes a command. Fails a check if the bytes are not a command of that version.
     public static AccessCommand decode(int version, ByteBuffer in) {
         Check.that(version == VERSION, "Unsupported access command version %d", version);
         int kind = in.get();

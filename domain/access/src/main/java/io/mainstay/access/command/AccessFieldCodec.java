@@ -12,8 +12,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// The fields of commands and snapshots: big-endian numbers, text as UTF-8 behind its length in two bytes, lists of at
-/// most 255 texts behind their number in one byte, ports as the sum of their bits in one byte.
+/// Encodes and decodes the fields of access commands and snapshots. Numbers are big-endian. A
+/// string is a 2-byte length followed by UTF-8. A list is a 1-byte count followed by at most 255
+/// strings. A set of ports is a 1-byte bit mask.
 public final class AccessFieldCodec {
 
     private AccessFieldCodec() {}

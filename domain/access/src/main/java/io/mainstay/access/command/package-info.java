@@ -1,4 +1,5 @@
-/// What goes to the log of `meta` when users change. Start with [AccessCommand]; its bytes are [AccessCommandCodec].
+/// The commands that change users, as written to the raft log of `meta`. Start with
+/// [AccessCommand]; [AccessCommandCodec] encodes it.
 @NullMarked
 package io.mainstay.access.command;
 

@@ -12,7 +12,7 @@ import io.mainstay.kernel.group.StateMachine;
 
 import java.util.List;
 
-/// Users and what they may do, as a part of the node: in `meta`.
+/// Plugs users and roles into the node. Their state is stored in the `meta` raft group.
 public final class AccessDomain implements Domain {
 
     private final AccessMachine machine = new AccessMachine();

@@ -42,14 +42,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// [AccessControl] over the machine in `meta`.
+/// Implements [AccessControl] on top of the state machine in `meta`.
 public final class AccessService implements AccessControl {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessService.class);
     private static final int TOKEN_BYTES = 32;
     private static final int PASSWORD_BYTES = 18;
 
-    /// Of changes that wait for the log.
+    /// Limit on the bytes of changes that wait to be proposed.
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
     private final AccessMachine machine;
@@ -57,7 +57,8 @@ public final class AccessService implements AccessControl {
     private final PasswordHashExecutor hashExecutor;
     private final VerifiedPasswordCache passwordCache = new VerifiedPasswordCache();
 
-    /// Checked for a user that is not there, so that the time of an answer does not tell who is.
+    /// Checked when the user does not exist, so that the response time does not reveal which users
+    /// exist.
     private volatile @Nullable String dummyHash;
 
     private AccessService(AccessMachine machine, RaftGroup meta, PasswordHashExecutor hashExecutor) {
@@ -123,7 +124,8 @@ public final class AccessService implements AccessControl {
     }
 
     private VerificationResult verifyPassword(String name, String password) {
-        // Many requests of one client may have waited for the first of them.
+        // Another request of the same client may have verified the password while this one was
+        // queued.
         if (checkCachedPassword(name, password) instanceof VerificationResult.Granted known) {
             return known;
         }
@@ -140,7 +142,8 @@ public final class AccessService implements AccessControl {
         return granted(user);
     }
 
-    /// A hash that came from RabbitMQ is one round of a fast digest: it is replaced as soon as the password is known.
+    /// Replaces a hash imported from RabbitMQ, which is only one round of a fast digest, as soon as
+    /// the password is known.
     private void upgradeHash(UserRecord user, String password) {
         propose(
                 new AccessCommand.UpgradeHash(
@@ -238,7 +241,7 @@ public final class AccessService implements AccessControl {
         }
     }
 
-    /// With new secrets of SCRAM for who had some.
+    /// Hashes a new password and regenerates the user's SCRAM secrets, if it has any.
     private String hashFor(String name, String password) {
         UserRecord user = machine.view().users().get(name);
         String hash = PasswordHasher.hash(password);

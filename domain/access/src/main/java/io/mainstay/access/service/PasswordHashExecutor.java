@@ -5,8 +5,8 @@ import io.mainstay.platform.Threads;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Runs password hashing away from event loops: two at a time, so that a flood of wrong passwords takes neither all cores nor more than
-/// 40 MB, and a bounded number in wait. Thread-safe.
+/// Runs password hashing off the event loops, with a bounded queue. At most two hashes run at a
+/// time, so a flood of wrong passwords uses neither all cores nor more than 40 MB. Thread-safe.
 final class PasswordHashExecutor {
 
     static final int MAX_WAITING = 128;
@@ -20,7 +20,7 @@ final class PasswordHashExecutor {
         this.threads = threads;
     }
 
-    /// False if too many wait already; `task` is then not run.
+    /// Queues `task`. Returns false, without running it, if the queue is full.
     boolean submit(Runnable task) {
         if (waiting.incrementAndGet() > MAX_WAITING) {
             waiting.decrementAndGet();

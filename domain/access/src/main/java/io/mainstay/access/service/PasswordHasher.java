@@ -15,14 +15,14 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
 
-/// Argon2id with the memory and rounds that OWASP's password storage sheet names as its least: 19
-/// MiB, 2 rounds, 1 lane.
+/// Hashes and verifies passwords with Argon2id, using the minimum of OWASP's Password Storage Cheat
+/// Sheet: 19 MiB, 2 iterations, 1 lane.
 ///
-/// Beside it the hashes that came with definitions, kept as `name of the algorithm, colon, hash`,
-/// and [#NONE]. Behind any of them there may be [StoredScramSecrets].
+/// A stored hash can also be [#NONE], or one imported from a definitions file, stored as
+/// `algorithm:hash`. Any of them may be followed by [StoredScramSecrets].
 final class PasswordHasher {
 
-    /// In the place of a hash: no password is right.
+    /// Stored instead of a hash for a user without a password. Matches no password.
     static final String NONE = "none:";
 
     private static final int MEMORY_KIB = 19 * 1024;
@@ -41,12 +41,13 @@ final class PasswordHasher {
                 .getResult();
     }
 
-    /// A hash that came with definitions, as it is kept.
+    /// Converts a hash from a definitions file to its stored format.
     static String toStored(HashAlgorithm algorithm, String hash) {
         return algorithm == HashAlgorithm.ARGON_2 ? hash : algorithm.externalName() + ":" + hash;
     }
 
-    /// What definitions carry of a kept hash; empty if no password is right.
+    /// Converts a stored hash to the format of definitions files. Empty if the user has no
+    /// password.
     static Optional<UserSecret.Hashed> toExported(String stored) {
         String storedHash = StoredScramSecrets.strip(stored);
         if (storedHash.equals(NONE)) {
@@ -60,13 +61,14 @@ final class PasswordHasher {
                 new UserSecret.Hashed(storedHash.substring(0, colon), storedHash.substring(colon + 1)));
     }
 
-    /// Whether a kept hash is of ours; otherwise it is to be replaced when the password is known.
+    /// Returns whether a stored hash is Argon2. Any other hash is replaced once the password is
+    /// known.
     static boolean isArgon2(String storedHash) {
         return storedHash.startsWith(ARGON_2_PREFIX);
     }
 
-    /// True if `stored`, which this class made in this version or an older one, is that of the
-    /// password.
+    /// Returns whether `password` matches `stored`, which this or an older version of this class
+    /// produced.
     static boolean matches(String password, String stored) {
         String storedHash = StoredScramSecrets.strip(stored);
         if (isArgon2(storedHash)) {

@@ -14,15 +14,15 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Secrets of SCRAM beside a kept hash, each on a line of its own behind it: who replaces the hash replaces them, too, so that an old password is worth nothing
-/// anywhere.
+/// Stores SCRAM secrets in the same string as the password hash, one per line after it. Replacing
+/// the hash therefore replaces the secrets too, and an old password stops working everywhere.
 final class StoredScramSecrets {
 
     private static final int SALT_BYTES = 16;
 
     private StoredScramSecrets() {}
 
-    /// The hash of the password itself.
+    /// Returns the password hash without the SCRAM secrets.
     static String strip(String stored) {
         int end = stored.indexOf('\n');
         return end < 0 ? stored : stored.substring(0, end);
@@ -48,7 +48,7 @@ final class StoredScramSecrets {
         return stored.toString();
     }
 
-    /// The same mechanisms for another password.
+    /// Derives secrets for a new password, with the same mechanisms.
     static List<ScramSecret> regenerate(String stored, String password) {
         return parse(stored).stream()
                 .map(old -> derive(old.mechanism(), old.iterations(), password))

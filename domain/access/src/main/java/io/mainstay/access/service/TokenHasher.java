@@ -5,12 +5,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/// Tokens are 256 random bits, so an unsalted digest tells nothing about them.
+/// Hashes tokens for storage. A token is 256 random bits, so an unsalted digest reveals nothing
+/// about it.
 final class TokenHasher {
 
     private TokenHasher() {}
 
-    /// SHA-256 as 64 hexadecimal digits.
+    /// Returns the SHA-256 as 64 hexadecimal digits.
     static String digest(String token) {
         try {
             byte[] digest =

@@ -10,15 +10,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Passwords that were found right, so that a client which sends its password with each heartbeat costs one hash and not one for each
-/// beat.
+/// Caches verified passwords, so that a client that sends its password with every heartbeat costs
+/// only one hash.
 ///
-/// Kept is a digest under a key of this process, never the password, together with the hash that it matched: once the user has another
-/// hash, or is gone, the entry counts for nothing. So no change of users has to be told to this cache, and none can race with it.
-/// Thread-safe.
+/// An entry holds an HMAC under a per-process key, never the password, together with the hash that
+/// the password matched. The entry stops matching once the user's hash changes or the user is
+/// removed. The cache therefore needs no invalidation, and cannot race with a change. Thread-safe.
 final class VerifiedPasswordCache {
 
-    /// Entries at most; then all are forgotten at once, which costs one hash for each client that is still there.
+    /// When the cache reaches this size it is cleared, which costs one hash per active client.
     static final int MAX_ENTRIES = 10_000;
 
     private static final String ALGORITHM = "HmacSHA256";
@@ -42,7 +42,7 @@ final class VerifiedPasswordCache {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(key);
             mac.update(user.getBytes(StandardCharsets.UTF_8));
-            // UTF-8 has no such byte: the border between the two is certain.
+            // This byte never occurs in UTF-8, so it separates user and password unambiguously.
             mac.update((byte) 0xff);
             return HexFormat.of().formatHex(mac.doFinal(password.getBytes(StandardCharsets.UTF_8)));
         } catch (GeneralSecurityException e) {

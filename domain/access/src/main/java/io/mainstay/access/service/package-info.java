@@ -1,4 +1,5 @@
-/// What heads call: changes by proposals, checks of passwords that never block an event loop. Start with [AccessService].
+/// The access implementation that heads call. It proposes changes and checks passwords without
+/// blocking an event loop. Start with [AccessService].
 @NullMarked
 package io.mainstay.access.service;
 

@@ -35,10 +35,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Users in `meta`, and which ports ask for them. Invariants: there is no user, or at least one is an admin; no admin is bound to namespaces;
+/// The state machine for users and for the ports that require credentials, in `meta`.
+///
+/// Invariants: if any user exists, at least one is an admin; no admin is restricted to namespaces;
 /// without users no port is closed.
 ///
-/// Owned by the apply thread of `meta`; [#view] may be called by anybody.
+/// Confined to the apply thread of `meta`, except [#view], which any thread may call.
 public final class AccessMachine implements StateMachine<AccessCommand, AccessOutcome> {
 
     private final TreeMap<String, UserRecord> users = new TreeMap<>();
@@ -48,7 +50,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile AccessView view = AccessView.EMPTY;
 
-    /// `listener` runs on the apply thread after readers see a change.
+    /// Registers a listener that runs on the apply thread after a change has become visible to
+    /// readers.
     public void onChange(Runnable listener) {
         listeners.add(listener);
     }
@@ -113,7 +116,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return recordChange(offset);
     }
 
-    /// An admin is never bound: becoming one ends it, so that the way back in (`user init --reset`) is always open.
+    /// Returns the user's namespaces after a role change. Becoming an admin removes the
+    /// restriction, so recovery with `user init --reset` always works.
     private List<String> namespacesAfter(String name, Role role) {
         UserRecord old = users.get(name);
         return old == null || role == Role.ADMIN ? List.of() : old.namespaces();
@@ -147,7 +151,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return recordChange(offset);
     }
 
-    /// Tags that no longer amount to the role go.
+    /// Creates or updates a user. A role change drops the user's explicit tags.
     private AccessOutcome putUser(long offset, long timeMs, PutUser put, List<String> namespaces) {
         UserRecord old = users.get(put.name());
         List<String> tags =
@@ -198,7 +202,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return recordChange(offset);
     }
 
-    /// The role follows the tags, but somebody whose role already amounts to them keeps what they are.
+    /// Derives the role from the tags. A user whose role already maps to these tags keeps its role
+    /// and namespaces.
     private AccessOutcome putTagged(long offset, long timeMs, PutMessagingUser put) {
         UserRecord old = users.get(put.name());
         Role role = UserTags.role(put.tags());
@@ -337,7 +342,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return AccessSnapshotCodec.VERSION;
     }
 
-    /// FNV-1a of the snapshot.
+    /// Returns the FNV-1a hash of the snapshot.
     @Override
     public long digest() {
         long digest = 0xcbf29ce484222325L;
@@ -347,7 +352,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return digest;
     }
 
-    /// The users after the last published command.
+    /// Returns the users as of the last published command.
     public AccessView view() {
         return view;
     }

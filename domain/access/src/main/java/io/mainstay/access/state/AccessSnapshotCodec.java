@@ -15,12 +15,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The bytes of a snapshot, version 5: revision, then for each user in order of names `1, role,
-/// name, password hash, created, changed, token count (1 byte), (label, digest)…, namespaces,
-/// tags`, then `0`, closed ports, ports that are kept open. Version 4 knows no
-/// [AuthPort#ZOOKEEPER]: it is closed where all others were. Version 3 has no ports: with users all
-/// were closed. Version 2 has no tags, version 1 no namespaces either. They are read and no longer
-/// written.
+/// Encodes and decodes the snapshot of [AccessMachine]. Version 5 is the revision, then for each
+/// user in name order `1, role, name, password hash, created, changed, token count (1 byte),
+/// (label, digest)…, namespaces, tags`, then `0`, the closed ports and the ports kept open.
+///
+/// Older versions are read but not written. Version 4 lacks [AuthPort#ZOOKEEPER], which is read as
+/// closed if all other ports were. Version 3 lacks ports: all are closed if users exist. Version 2
+/// also lacks tags, and version 1 also lacks namespaces.
 final class AccessSnapshotCodec {
 
     static final int VERSION = 5;
@@ -53,10 +54,10 @@ final class AccessSnapshotCodec {
         return out.toByteArray();
     }
 
-    /// What a snapshot has besides the users.
+    /// The contents of a snapshot other than the users.
     record Metadata(long revision, PortAuthPolicy ports) {}
 
-    /// Fills `users`, which is empty.
+    /// Decodes a snapshot into `users`, which must be empty.
     static Metadata decode(int version, ByteBuffer in, SortedMap<String, UserRecord> users) {
         Check.that(version >= 1 && version <= VERSION, "Unsupported access snapshot version %d", version);
         long revision = in.getLong();
@@ -85,7 +86,8 @@ final class AccessSnapshotCodec {
         return new Metadata(revision, version == 4 ? withZooKeeper(ports) : ports);
     }
 
-    /// The port came later: a node that was closed as a whole stays so.
+    /// Adds the ZooKeeper port to a version 4 policy, so that a fully closed node stays fully
+    /// closed.
     private static PortAuthPolicy withZooKeeper(PortAuthPolicy ports) {
         EnumSet<AuthPort> decided = EnumSet.of(AuthPort.ZOOKEEPER);
         decided.addAll(ports.closed());

@@ -1,4 +1,4 @@
-/// The users as the log made them. Start with [AccessMachine].
+/// The replicated state of users, built from the raft log. Start with [AccessMachine].
 @NullMarked
 package io.mainstay.access.state;
 

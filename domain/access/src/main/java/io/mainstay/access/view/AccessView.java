@@ -15,8 +15,8 @@ import java.util.TreeMap;
 ///
 /// @param revision raft offset of the last change
 /// @param users by name
-/// @param ports which ports other than those of messaging ask for credentials
-/// @param tokens who a digest of a token belongs to
+/// @param ports the non-messaging ports that require credentials
+/// @param tokens the owner of each token, by token digest
 public record AccessView(
         long revision,
         SortedMap<String, UserRecord> users,
@@ -38,7 +38,7 @@ public record AccessView(
                 Collections.unmodifiableMap(tokens));
     }
 
-    /// What others may see of a user.
+    /// Returns the public view of a user, without secrets.
     public static UserInfo toUserInfo(UserRecord user) {
         return new UserInfo(
                 user.name(),

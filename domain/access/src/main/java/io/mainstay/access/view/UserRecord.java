@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A user as it is kept.
+/// A user as stored, including its hashed secrets.
 ///
-/// @param tags see [io.mainstay.access.api.UserTags]; if there are any, the role is the one that they amount to
-/// @param passwordHash Argon2id in its usual text form, or one of RabbitMQ's, or the sign that no password is right
-/// @param namespaces those that the user is bound to, sorted; none: all
-/// @param tokens label to digest, unmodifiable
+/// @param tags see [io.mainstay.access.api.UserTags]; if not empty, the role is derived from them
+/// @param passwordHash Argon2id in its standard string format, a RabbitMQ hash, or the marker for
+///     no password
+/// @param namespaces the namespaces that the user is restricted to, sorted; empty if unrestricted
+/// @param tokens digest by label, unmodifiable
 public record UserRecord(
         String name,
         Role role,
@@ -30,18 +31,17 @@ public record UserRecord(
         tokens = Collections.unmodifiableSortedMap(new TreeMap<>(tokens));
     }
 
-    /// The same user with other tokens.
     public UserRecord withTokens(SortedMap<String, String> changedTokens) {
         return new UserRecord(
                 name, role, namespaces, tags, passwordHash, changedTokens, createdMs, changedMs);
     }
 
-    /// Who this is for heads.
+    /// Returns the identity that heads see after authentication.
     public AuthenticatedUser principal() {
         return new AuthenticatedUser(name, role, namespaces, tags);
     }
 
-    /// Never the hash.
+    /// Omits the hash.
     @Override
     public String toString() {
         return name + " " + role;

@@ -1,4 +1,4 @@
-/// What readers see of the users: one immutable reference. Start with [AccessView].
+/// The immutable view of the users that readers see. Start with [AccessView].
 @NullMarked
 package io.mainstay.access.view;
 

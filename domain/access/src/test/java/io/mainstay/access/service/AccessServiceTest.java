@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/// Users on a real `meta` group and a real disk.
+/// Tests user management on a real `meta` raft group and a real disk.
 class AccessServiceTest {
 
     @TempDir Path directory;
@@ -150,7 +150,7 @@ class AccessServiceTest {
         return awaitResult(done -> access.putTaggedUser(name, tags, secret, done));
     }
 
-    /// Made with other tools from the salt 01020304 and the password `guest`.
+    /// Generated independently from the salt 01020304 and the password `guest`.
     @Test
     void rabbitHashesAreVerifiedThenUpgraded() throws Exception {
         List<UserSecret.Hashed> hashes =

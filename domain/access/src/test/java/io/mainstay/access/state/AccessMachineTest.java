@@ -41,7 +41,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The machine alone: its rules, its bytes, and that a restored one goes on as the first would have.
+/// Tests the state machine in isolation: its rules, its encoding, and that a restored machine
+/// behaves like the original.
 class AccessMachineTest {
 
     private long offset;
@@ -322,7 +323,7 @@ class AccessMachineTest {
         assertThat(machine.view().ports().closed()).isEmpty();
     }
 
-    /// A snapshot of version 4 knows the first three ports only.
+    /// A version 4 snapshot has only the first three ports.
     private static Set<AuthPort> closedAfterVersion4(int closed, int keptOpen) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         AccessFieldCodec.number(out, 7);
@@ -343,7 +344,7 @@ class AccessMachineTest {
         assertThat(closedAfterVersion4(0, 0)).isEmpty();
     }
 
-    /// Where there were users every port was closed, whoever had made them.
+    /// In older formats, any user closed every port, however the user was created.
     @Test
     void portsClosedByOlderFormatsStayClosed() {
         AccessMachine fromLog = new AccessMachine();
@@ -368,7 +369,7 @@ class AccessMachineTest {
         assertThat(fromSnapshot.view().ports().closed()).isEqualTo(ALL);
     }
 
-    /// Bytes as they were written before there were tags.
+    /// The snapshot format without tags.
     @Test
     void readsVersion2Snapshot() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -391,7 +392,7 @@ class AccessMachineTest {
         assertThat(restored(machine).view()).isEqualTo(machine.view());
     }
 
-    /// Bytes as they were written before there were bindings.
+    /// The snapshot format without namespace restrictions.
     @Test
     void readsVersion1Snapshot() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -6,28 +6,31 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Sets of keys that take little room (Bloom filters): of a key that was added they say so always, and of one that was not they say the contrary in 99 of 100 cases. Who asks
-/// first spares a database the questions for what it never had. Thread-safe; nothing blocks.
+/// Replicated Bloom filters, with no false negatives and 1 % false positives. A client that checks
+/// a filter first saves database queries for keys that never existed.
+///
+/// Thread-safe; no call blocks.
 public interface BloomFilters {
 
-    /// Keys that a filter may be made for: 6 MB of memory.
+    /// Max expected keys of one filter, which then takes 6 MB of memory.
     int MAX_EXPECTED_KEYS = 5_000_000;
 
-    /// Keys of one call.
     int MAX_KEYS_PER_CALL = 10_000;
 
-    /// Adds keys, and makes the filter with the first of them.
+    /// Adds keys, and creates the filter if it does not exist.
     ///
-    /// @param expected how many keys there will be; with more the filter says "perhaps" more often. Counts with the first call only
-    /// @param done gets how often something was added; `null`: it cannot be done now, or there are too many filters
+    /// @param expected the expected number of keys; more keys raise the false positive rate. Used
+    ///     only when the filter is created
+    /// @param done receives the total number of additions, or `null` if the tree is unavailable or
+    ///     there are too many filters
     void add(String filter, int expected, Collection<String> keys, Consumer<@Nullable Long> done);
 
-    /// @param done gets whether it was there; `null`: it cannot be done now
+    /// @param done receives whether the filter existed, or `null` if the tree is unavailable
     void remove(String filter, Consumer<@Nullable Boolean> done);
 
-    /// Whether the key may have been added. Nothing was added to a filter that is not there.
+    /// Returns whether the key may have been added. Returns false if the filter does not exist.
     boolean mightContain(String filter, String key);
 
-    /// How often something was added to each.
+    /// Returns the total number of additions per filter.
     Map<String, Long> addCounts();
 }

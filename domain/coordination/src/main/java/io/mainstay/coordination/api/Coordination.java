@@ -10,47 +10,50 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/// A tree of znodes with its sessions, as ZooKeeper's clients know it. Thread-safe; no call blocks,
-/// but see [#batchWritesPerIteration].
+/// A ZooKeeper-compatible znode tree with its sessions. Thread-safe; no call blocks, except as
+/// described at [#batchWritesPerIteration].
 ///
-/// Consumers are called once, on any thread: hand over to your own. When one is told of a change,
-/// [#tree] of this node shows it.
+/// Each callback runs once, on an arbitrary thread, so the caller should switch to its own thread.
+/// When a callback reports a change, [#tree] on this node already contains it.
 public interface Coordination {
 
-    /// The tree of this moment: what this node has applied, perhaps behind what others were told.
+    /// Returns the tree as applied on this node. It may lag behind what clients of other nodes have
+    /// seen.
     ZnodeTree tree();
 
-    /// For reads that want to be told of what comes after them.
+    /// Returns the watch manager, for reads that set a watch.
     WatchManager watches();
 
-    /// Begins a session.
+    /// Opens a session.
     ///
-    /// @param timeoutMs wanted; what it gets is within [CoordinationLimits]
+    /// @param timeoutMs the requested timeout, which is clamped to [CoordinationLimits]
     void openSession(int timeoutMs, Consumer<SessionOutcome> done);
 
-    /// Takes a session over to another connection.
+    /// Moves an existing session to a new connection.
     void attachSession(long session, byte[] password, int timeoutMs, Consumer<SessionOutcome> done);
 
-    /// Ends a session and deletes its ephemeral znodes.
+    /// Closes a session and deletes its ephemeral znodes.
     void closeSession(long session, int generation, Consumer<WriteOutcome> done);
 
-    /// The same for who has no connection: whoever had the session last.
+    /// Closes a session in its current generation, for callers that have no connection.
     void terminateSession(long session, Consumer<WriteOutcome> done);
 
-    /// Whether a session was opened with that password and has not ended. For those who come back without a connection of their own.
+    /// Returns whether the session is alive and has this password. Authenticates clients that have
+    /// no connection of their own.
     boolean isSessionValid(long session, byte[] password);
 
-    /// Notes a sign of life of a session.
+    /// Records activity of a session, which restarts its timeout.
     void touchSession(long session);
 
-    /// The same, with a promise: once `done` gets `true`, the session lives for its whole time from this call on, whichever node fails. `false`: it has ended, or
-    /// this node cannot know that it has not.
+    /// Like [#touchSession], with a guarantee: if `done` receives `true`, the session lives for its
+    /// full timeout counted from this call, whichever node fails. `false` means that the session
+    /// has ended or that this node cannot confirm it is alive.
     void heartbeat(long session, Consumer<Boolean> done);
 
-    /// Makes all changes or none.
+    /// Applies the changes atomically: all or none.
     ///
-    /// @param session 0: an operator's, who makes no ephemeral znodes
-    /// @param identities what the connection proved to be
+    /// @param session 0 for an operator, who cannot create ephemeral znodes
+    /// @param identities the authenticated identities of the connection
     /// @param changes at least one
     void write(
             long session,
@@ -65,37 +68,39 @@ public interface Coordination {
     /// @param znodes parents before their children
     void importZnodes(long sourceZxid, List<ImportedZnode> znodes, Consumer<ImportOutcome> done);
 
-    /// For the connection that has the session in that generation.
+    /// Returns a writer for the connection that owns the session in this generation.
     SessionWriter writer(long session, int generation);
 
-    /// Waits until this node shows everything that anybody was told before this call.
+    /// Waits until this node has applied every change that any client saw before this call.
     ///
-    /// @param onFailure with the reason, if that cannot be known now
+    /// @param onFailure receives the reason if that cannot be confirmed now
     void sync(Runnable onReady, Consumer<String> onFailure);
 
-    /// Paths that end with a session, in order.
+    /// Lists the sorted paths of a session's ephemeral znodes.
     void ephemerals(long session, Consumer<List<String>> done);
 
     Collection<SessionView> sessions();
 
-    /// Znodes that end with a session.
+    /// Returns the number of ephemeral znodes.
     int ephemeralCount();
 
-    /// `listener` gets the id of each session that ended, however it did, when the tree without its znodes is shown. Called on the apply thread: hand over.
+    /// Registers a listener for sessions that were closed or expired. It receives the session id
+    /// after the tree without the session's ephemeral znodes is published. It runs on the apply
+    /// thread, so it should hand its work to another thread.
     void onSessionEnd(LongConsumer listener);
 
-    /// Whether changes are taken here now.
+    /// Returns whether this node accepts writes now.
     boolean isServing();
 
     /// Whether the tree's raft group is out of service on this node until an operator acts. [#tree]
     /// may then be stale or empty and must not be served.
     boolean hasFailed();
 
-    /// What this node is for the tree.
+    /// Returns this node's role for the tree.
     Mode mode();
 
     enum Mode {
-        /// There is no other node with a vote.
+        /// This node is the only voter.
         STANDALONE,
         LEADER,
         FOLLOWER
@@ -103,15 +108,15 @@ public interface Coordination {
 
     CoordinationLimits limits();
 
-    /// The calling thread works in turns, as event loops do: what it asks to change is written with
-    /// the end of a turn, by itself if no other node waits for this one, and then it may wait for
-    /// the disk some hundred microseconds. That costs much less than to wake others for each
-    /// change.
+    /// Declares that the calling thread is an event loop, so that its writes are batched until the
+    /// end of the current iteration. If no other node is waiting for this one, the thread then
+    /// writes the batch itself and may block on the disk for a few hundred microseconds. That is
+    /// much cheaper than waking other threads for each write.
     ///
-    /// @param endOfIteration runs a task on the calling thread, after its present turn
+    /// @param endOfIteration runs a task on the calling thread after its current iteration
     void batchWritesPerIteration(Executor endOfIteration);
 
-    /// Locks whose holders are sessions of this tree.
+    /// Returns the locks, whose holders are sessions of this tree.
     DistributedLocks locks();
 
     IdAllocator ids();

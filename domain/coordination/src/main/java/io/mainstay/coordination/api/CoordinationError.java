@@ -1,31 +1,31 @@
 package io.mainstay.coordination.api;
 
-/// Why a request did not happen.
+/// The reason why a request failed.
 public enum CoordinationError {
-    /// No znode has that path, or its parent has none.
+    /// The znode or its parent does not exist.
     NO_NODE,
-    /// The identities of the connection do not allow it.
+    /// The ACL does not permit the operation for the connection's identities.
     NO_AUTH,
     BAD_VERSION,
-    /// An ephemeral znode has no children.
+    /// An ephemeral znode cannot have children.
     NO_CHILDREN_FOR_EPHEMERALS,
     NODE_EXISTS,
-    /// A znode with children is not deleted.
+    /// A znode with children cannot be deleted.
     NOT_EMPTY,
     INVALID_ACL,
-    /// The path, the mode or the time to live is none.
+    /// The path, the create mode or the TTL is invalid.
     BAD_ARGUMENTS,
     QUOTA_EXCEEDED,
-    /// The znodes take all the memory that they may, and the change would add to it.
+    /// The znodes have reached their memory limit, and the change would grow the tree.
     TREE_FULL,
-    /// The session has ended.
+    /// The session was closed or has expired.
     SESSION_EXPIRED,
-    /// Another connection has the session now: this one is to be closed.
+    /// Another connection owns the session now. This connection must be closed.
     SESSION_MOVED,
-    /// Another change that was asked for together with this one failed.
+    /// Another change in the same atomic write failed.
     ROLLED_BACK,
-    /// The node cannot take changes now: nothing happened.
+    /// The node cannot accept writes now. Nothing was applied.
     UNAVAILABLE,
-    /// The connection to whoever decides was lost: it may have happened.
+    /// The connection to the leader was lost. The write may have been applied.
     UNKNOWN
 }

@@ -1,16 +1,16 @@
 package io.mainstay.coordination.api;
 
-/// Bounds of one tree.
+/// The limits of one tree.
 ///
-/// @param minSessionMs a session that wants less gets this
-/// @param maxSessionMs a session that wants more gets this
-/// @param requestBytes of one request; clients refuse larger answers, too
-/// @param sessions at one time
-/// @param containerSweepMs how often containers are looked for whose last child has gone
+/// @param minSessionMs the min session timeout; a shorter request is raised to it
+/// @param maxSessionMs the max session timeout; a longer request is lowered to it
+/// @param requestBytes the max size of a request; clients also reject larger responses
+/// @param sessions the max number of concurrent sessions
+/// @param containerSweepMs the interval between checks for empty containers
 public record CoordinationLimits(
         int minSessionMs, int maxSessionMs, int requestBytes, int sessions, int containerSweepMs) {
 
-    /// ZooKeeper's, with its tick of 2 s and its `jute.maxbuffer`.
+    /// ZooKeeper's defaults, which follow from its 2 s tick and `jute.maxbuffer`.
     public static final CoordinationLimits DEFAULT =
             new CoordinationLimits(4_000, 40_000, 0xfffff, 100_000, 60_000);
 
@@ -21,7 +21,7 @@ public record CoordinationLimits(
         }
     }
 
-    /// What a client gets that wants `timeoutMs`.
+    /// Returns the session timeout for a client that requests `timeoutMs`.
     public int negotiateTimeoutMs(int timeoutMs) {
         return Math.clamp(timeoutMs, minSessionMs, maxSessionMs);
     }

@@ -2,15 +2,15 @@ package io.mainstay.coordination.api;
 
 import io.mainstay.common.NumberedEnum;
 
-/// What a new znode is.
+/// The type of a new znode.
 public enum CreateMode implements NumberedEnum {
     PERSISTENT(0, false, false),
     EPHEMERAL(1, true, false),
     PERSISTENT_SEQUENTIAL(2, false, true),
     EPHEMERAL_SEQUENTIAL(3, true, true),
-    /// Goes when its last child has gone.
+    /// Deleted after its last child is deleted.
     CONTAINER(4, false, false),
-    /// Goes when it was not changed for its time to live and has no children.
+    /// Deleted when it has no children and was not modified within its TTL.
     TTL(5, false, false),
     TTL_SEQUENTIAL(6, false, true);
 
@@ -29,12 +29,12 @@ public enum CreateMode implements NumberedEnum {
         return number;
     }
 
-    /// Whether it ends with its session.
+    /// Returns whether the znode is deleted when its session ends.
     public boolean isEphemeral() {
         return ephemeral;
     }
 
-    /// Whether its name ends with a number that its parent gives.
+    /// Returns whether the parent's sequence number is appended to the name.
     public boolean isSequential() {
         return sequential;
     }

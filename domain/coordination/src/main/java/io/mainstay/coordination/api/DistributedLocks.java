@@ -9,47 +9,52 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
-/// Locks, semaphores, elections, memberships and counters that the node keeps itself: one command for each step, and a token with each grant. Their holders are sessions
-/// of [Coordination]. Thread-safe; no call blocks. Consumers are called once, on any thread.
+/// Server-side locks, semaphores, leader elections, group memberships and counters. Each step is
+/// one command, and each grant has a fencing token. Holders are sessions of [Coordination].
+///
+/// Thread-safe; no call blocks. Each callback runs once, on an arbitrary thread.
 public interface DistributedLocks {
 
-    /// Takes permits, at once or after waiting in line.
+    /// Acquires permits, immediately or after waiting in the lock's queue.
     ///
-    /// @param waitMs how long; 0: not at all. Then [LockOutcome.Busy]
+    /// @param waitMs the max wait, or 0 not to wait; on timeout the result is [LockOutcome.Busy]
     void acquire(LockRequest request, long waitMs, Consumer<LockOutcome> done);
 
-    /// Gives permits back, or waits no longer.
+    /// Releases permits, or cancels a wait.
     void release(long session, String name, String holder, Consumer<LockOutcome> done);
 
-    /// `null`: nobody has it or wants it.
+    /// Returns the lock, or `null` if it has no holders or waiters.
     @Nullable LockView lock(String name);
 
     Collection<LockView> locks();
 
-    /// Waits until a lock is as wanted, `null` being one that nobody has or wants.
+    /// Waits until a lock meets a condition. The condition receives `null` for a lock without
+    /// holders or waiters.
     ///
-    /// @param done gets the lock as it is then, or after `waitMs`
+    /// @param done receives the lock's state when the condition is met, or after `waitMs`
     void await(
             String name,
             Predicate<@Nullable LockView> condition,
             long waitMs,
             Consumer<@Nullable LockView> done);
 
-    /// Adds to a counter and tells its new value; `null` if it cannot be done now. A counter that nobody used is 0, and one that is 0 again takes no room.
+    /// Adds to a counter and reports the new value, or `null` if the counter cannot be changed now.
+    /// An unused counter is 0, and a counter at 0 takes no memory.
     void addToCounter(String counter, long delta, Consumer<@Nullable Long> done);
 
-    /// As [#addToCounter], unless that would leave the counter below `min`: who sells what there is
-    /// takes it so, and never more.
+    /// Like [#addToCounter], unless the result would be below `min`. Use it to decrement stock
+    /// without overselling.
     ///
-    /// @param done gets the new value; empty: there is too little; `null`: it cannot be done now
+    /// @param done receives the new value; empty if it would be below `min`; `null` if the counter
+    ///     cannot be changed now
     void addToCounterWithFloor(String counter, long delta, long min, Consumer<@Nullable OptionalLong> done);
 
     long counter(String name);
 
-    /// Those that are not 0.
+    /// Returns all non-zero counters.
     Map<String, Long> counters();
 
-    /// As [#await] for locks.
+    /// Like [#await], for a counter.
     void awaitCounter(
             String name, LongPredicate condition, long waitMs, Consumer<@Nullable Long> done);
 }

@@ -2,14 +2,14 @@ package io.mainstay.coordination.api;
 
 import java.util.SortedMap;
 
-/// The nodes that keep the trees together.
+/// Lists the cluster nodes that form the ZooKeeper ensemble.
 @FunctionalInterface
 public interface EnsembleMembers {
 
-    /// Those that belong to the cluster, by number; nobody while a node was always alone.
+    /// Returns the members by node id. Empty for a node that has always been standalone.
     SortedMap<Integer, EnsembleMember> all();
 
-    /// @param address `host:port` at which the other nodes reach it
-    /// @param clientUrls URL at which it serves clients, by the name of the port
+    /// @param address the `host:port` for traffic between nodes
+    /// @param clientUrls the URLs for clients, by port name
     record EnsembleMember(String address, SortedMap<String, String> clientUrls) {}
 }

@@ -5,20 +5,20 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Ids that rise with time and never come twice, whatever clocks do and whoever dies. Thread-safe; no call blocks.
+/// Generates Snowflake ids that increase with time and stay unique despite clock jumps and node
+/// failures. Thread-safe; no call blocks.
 public interface IdAllocator {
 
-    /// Of one call.
     int MAX_IDS_PER_CALL = 10_000;
 
-    /// A stretch to make ids of without asking again.
+    /// Reserves a range from which the caller can generate ids locally.
     ///
-    /// @param lengthMs milliseconds that it lasts, 1 and up; it may be shorter right after a
+    /// @param lengthMs the length of the range, at least 1; the result may be shorter right after a
     ///     restore
-    /// @param done `null`: not now
+    /// @param done receives `null` if no range is available now
     void reserveSpan(int lengthMs, Consumer<@Nullable IdSpan> done);
 
     /// @param count 1 to [#MAX_IDS_PER_CALL]
-    /// @param done rising ones; `null`: not now
+    /// @param done receives increasing ids, or `null` if none are available now
     void next(int count, Consumer<@Nullable List<Long>> done);
 }

@@ -1,36 +1,36 @@
 package io.mainstay.coordination.api;
 
-/// What became of a wish for a lock.
+/// The result of a request to acquire or release a lock.
 public sealed interface LockOutcome {
 
-    /// @param token see [LockView.Holder#token]
+    /// @param token the fencing token, see [LockView.Holder#token]
     record Granted(long token) implements LockOutcome {}
 
-    /// Others have it.
+    /// Other clients hold the lock.
     ///
-    /// @param ahead who will get it before
+    /// @param ahead the number of waiters ahead of the caller
     record Busy(int ahead) implements LockOutcome {}
 
-    /// It was given back, or is no longer waited for.
+    /// The lock was released, or the wait was cancelled.
     record Released() implements LockOutcome {}
 
-    /// There was nothing to give back: it ended with its session, or never was.
+    /// There was nothing to release: the lock was never held, or its session has ended.
     record NotHeld() implements LockOutcome {}
 
     record Rejected(Reason reason) implements LockOutcome {}
 
     enum Reason {
-        /// The session has ended.
+        /// The session was closed or has expired.
         SESSION_EXPIRED,
-        /// Others use the lock with another number of permits.
+        /// The lock is in use with a different total number of permits.
         OTHER_SIZE,
-        /// Names, numbers or data are none.
+        /// A name, a permit count or the data is invalid.
         BAD_REQUEST,
-        /// There are too many locks or counters, or too many wishes for this one.
+        /// There are too many locks or counters, or too many holders and waiters of this lock.
         TOO_MANY,
-        /// The node cannot take changes now: nothing happened.
+        /// The node cannot accept writes now. Nothing was applied.
         UNAVAILABLE,
-        /// It may have happened: ask again with the same holder.
+        /// The request may have been applied. Retry with the same holder name.
         UNKNOWN
     }
 }

@@ -1,35 +1,35 @@
 package io.mainstay.coordination.api;
 
-/// A wish for permits of a lock. What kind of lock it is follows from the numbers:
+/// A request for permits of a lock. The permit counts determine the kind of lock:
 ///
 /// | | `permits` | `totalPermits` |
 /// |---|---|---|
-/// | lock, writer, leader | [#ALL] | [#ALL] |
-/// | reader, member of a group | 1 | [#ALL] |
-/// | semaphore | 1 and up | how many there are |
-/// | one who meets others | [#BARRIER] | how many have to come |
+/// | mutex, write lock, leader election | [#ALL] | [#ALL] |
+/// | read lock, group membership | 1 | [#ALL] |
+/// | semaphore | 1 or more | the semaphore's size |
+/// | barrier | [#BARRIER] | the number of parties |
 ///
-/// @param session whose end gives the permits back
-/// @param name of the lock
-/// @param holder tells wishes of one session apart; the same wish once more gets the same answer
-/// @param totalPermits permits that the lock has; all who want it at one time must agree
-/// @param data for others to see, for example where the leader listens
+/// @param session the owning session; the permits are released when it ends
+/// @param name the lock's name
+/// @param holder distinguishes the requests of one session; repeating a request is idempotent
+/// @param totalPermits the lock's capacity, on which all concurrent users must agree
+/// @param data visible to other clients, for example the leader's address
 public record LockRequest(
         long session, String name, String holder, int permits, int totalPermits, String data) {
 
-    /// No bound.
+    /// An unlimited number of permits.
     public static final int ALL = Integer.MAX_VALUE;
 
-    /// In place of permits: it gets nothing before all have come, and then with them, in one step and with one token. Who comes after them waits until they have gone.
+    /// A value of `permits` that marks a barrier. The parties wait until all have arrived, and are
+    /// then granted in one step with one token. Later arrivals wait until these parties have
+    /// released.
     public static final int BARRIER = 0;
 
-    /// Characters of a lock's or a holder's name.
+    /// Max length of a lock name or holder name.
     public static final int MAX_NAME_CHARS = 200;
 
-    /// Characters of the data.
     public static final int MAX_DATA_CHARS = 4_096;
 
-    /// Whether it can be asked at all.
     public boolean isValid() {
         return permits >= BARRIER
                 && permits <= totalPermits
@@ -39,7 +39,7 @@ public record LockRequest(
                 && data.length() <= MAX_DATA_CHARS;
     }
 
-    /// Whether a lock, a holder or a counter can be called so.
+    /// Returns whether the string is a valid name for a lock, holder or counter.
     public static boolean isValidName(String name) {
         return !name.isBlank()
                 && name.length() <= MAX_NAME_CHARS

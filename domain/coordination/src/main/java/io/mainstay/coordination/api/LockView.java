@@ -4,22 +4,22 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// A lock at one moment. There is one as long as somebody holds it or waits for it.
+/// An immutable view of a lock. A lock exists as long as it has a holder or a waiter.
 ///
-/// @param totalPermits permits that it has
-/// @param held by whom, in the order in which they came to it
-/// @param waiting in the order in which they will
-/// @param lastChangeToken token of its last change
+/// @param totalPermits the lock's capacity
+/// @param held the holders, in the order in which they acquired the lock
+/// @param waiting the waiters, in queue order
+/// @param lastChangeToken the token of the lock's last change
 public record LockView(
         String name, int totalPermits, List<Holder> held, List<Holder> waiting, long lastChangeToken) {
 
-    /// One who has permits or wants them.
+    /// A client that holds permits or waits for them.
     ///
-    /// @param token grows with each time that the lock is given to somebody; 0 for who waits. Whoever guards something by the lock refuses all who come with a token
-    ///     below one that it has seen
+    /// @param token the fencing token, which increases with each grant; 0 for a waiter. A resource
+    ///     that the lock guards must reject a token lower than one it has already seen
     public record Holder(long session, String holder, int permits, long token, String data) {}
 
-    /// `null`: it has none.
+    /// Returns the matching holder, or `null` if it holds no permits.
     public @Nullable Holder findHolder(long session, String holder) {
         for (Holder candidate : held) {
             if (candidate.session() == session && candidate.holder().equals(holder)) {

@@ -1,16 +1,17 @@
 package io.mainstay.coordination.api;
 
-/// What became of a wish for a session.
+/// The result of a request to open or reattach a session.
 public sealed interface SessionOutcome {
 
-    /// @param timeoutMs after so much silence it ends
-    /// @param generation counts the connections that had it
+    /// @param timeoutMs the session expires after this long without a heartbeat
+    /// @param generation the number of connections that have owned the session
     record Open(long session, int timeoutMs, byte[] password, int generation, long zxid)
             implements SessionOutcome {}
 
-    /// It ended, never was, or the password is another: nobody is told which.
+    /// The session has ended, never existed, or has a different password. The client cannot
+    /// distinguish these cases.
     record Expired() implements SessionOutcome {}
 
-    /// The node cannot decide it now; another may.
+    /// This node cannot serve the request now. Another node may.
     record Unavailable(String reason) implements SessionOutcome {}
 }

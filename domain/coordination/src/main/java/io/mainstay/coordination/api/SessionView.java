@@ -1,7 +1,7 @@
 package io.mainstay.coordination.api;
 
-/// A session as the log knows it. When it was heard of last is known to the node that leads.
+/// The replicated state of a session. Only the leader knows the time of its last heartbeat.
 ///
-/// @param timeoutMs after so much silence it ends
-/// @param generation counts the connections that had it
+/// @param timeoutMs the session expires after this long without a heartbeat
+/// @param generation the number of connections that have owned the session
 public record SessionView(long id, int timeoutMs, int generation) {}

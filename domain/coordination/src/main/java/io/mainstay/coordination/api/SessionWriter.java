@@ -5,16 +5,18 @@ import io.mainstay.coordination.tree.AclIdentity;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The changes of one connection, which sends the next without waiting for the last. They happen in order, and none behind one that is
-/// [unavailable][CoordinationError#UNAVAILABLE] or [unknown][CoordinationError#UNKNOWN]: the client needs a new connection then.
+/// Submits the pipelined writes of one connection. Writes are applied in order. None is applied
+/// after one that failed as [unavailable][CoordinationError#UNAVAILABLE] or
+/// [unknown][CoordinationError#UNKNOWN]; the client must then reconnect.
 public interface SessionWriter {
 
-    /// Whether a change is welcome now; while all clients together have tens of megabytes under way
-    /// it is not, and may be refused.
+    /// Returns whether a write can be submitted now. Returns false while all clients together have
+    /// tens of megabytes pending; a write may then be rejected.
     ///
     /// @param bytes the size of the request
-    /// @param onCapacity runs once when it is again, if this says no; on any thread, and must not
-    ///     block. The same object counts once
+    /// @param onCapacity if the result is false, runs once when capacity is available again. It
+    ///     runs on an arbitrary thread and must not block. The same instance is registered only
+    ///     once
     boolean hasCapacity(int bytes, Runnable onCapacity);
 
     /// See [Coordination#write].

@@ -5,49 +5,53 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Texts that are costly to make, shared by all processes: one makes a text, the others wait for it. Each lasts 90 to 100 % of its time, so that what was made together is not missing
-/// together. Thread-safe; nothing blocks.
+/// Caches of expensive string values, shared by all processes. One client loads a missing key while
+/// the others wait. An entry lives for 90 to 100 % of its TTL, so that entries loaded together do
+/// not expire together.
+///
+/// Thread-safe; no call blocks.
 public interface SharedCaches {
 
-    /// Of a text, in UTF-8.
+    /// Max size of a value, in UTF-8.
     int MAX_VALUE_BYTES = 512 << 10;
 
     long MAX_TTL_MS = 30L * 86_400_000;
 
-    /// What is asked for.
+    /// A lookup of one key.
     ///
-    /// @param ttlMs how long the text will last, for who makes it
-    /// @param loadMs how long making it may take; then somebody else may try
-    /// @param waitMs for somebody who makes it, at most
+    /// @param ttlMs the TTL that the value will have if this caller loads it
+    /// @param loadMs the load timeout, after which another client may try
+    /// @param waitMs the max time to wait for another client's load
     record LookupRequest(String cache, String key, long ttlMs, long loadMs, long waitMs) {}
 
     sealed interface LookupResult {
 
-        /// @param value `null`: somebody found out that there is none
+        /// @param value `null` if the loader found that the key has no value
         record Hit(@Nullable String value) implements LookupResult {}
 
-        /// Nobody has it. The caller makes it, and tells it by [#put] or [#release].
+        /// The key is not cached. The caller must load it and then call [#put] or [#release].
         ///
-        /// @param token of this task
+        /// @param token identifies this load
         record Miss(long token) implements LookupResult {}
 
-        /// Somebody else makes it, and has taken longer than the caller would wait.
+        /// Another client is loading the value, and the caller's wait timed out.
         record Busy() implements LookupResult {}
 
-        /// @param reason a sentence
+        /// @param reason the error message
         record Unavailable(String reason) implements LookupResult {}
     }
 
-    /// Finds a text, or makes it the caller's task to make it.
+    /// Returns the cached value, or assigns the load to the caller.
     void lookup(LookupRequest request, Consumer<LookupResult> done);
 
-    /// What is there now, without a task for anybody; `null` if nothing is.
+    /// Returns the cached value, or `null` on a miss. Does not assign a load.
     LookupResult.@Nullable Hit peek(String cache, String key);
 
-    /// Keeps a text.
+    /// Stores a value.
     ///
-    /// @param token of [LookupResult.Miss]; 0: of nobody, who says what it is from now on
-    /// @param done whether it is kept: not if it was removed since, or took too long
+    /// @param token the token from [LookupResult.Miss], or 0 to overwrite unconditionally
+    /// @param done receives whether the value was stored; false if the key was removed since the
+    ///     lookup or the load took too long
     void put(
             String cache,
             String key,
@@ -56,14 +60,15 @@ public interface SharedCaches {
             long ttlMs,
             Consumer<Boolean> done);
 
-    /// It could not be made: the next one may try.
+    /// Abandons a failed load, so that the next client can try.
     void release(String cache, String key, long token, Consumer<Boolean> done);
 
-    /// The text is no longer right: who makes it at this moment may not keep it either.
+    /// Invalidates a key. A load that is in progress cannot store its value either.
     ///
-    /// @param done whether nothing old can come back: not if that cannot be known now
+    /// @param done receives true if no stale value can reappear, false if that cannot be confirmed
+    ///     now
     void remove(String cache, String key, Consumer<Boolean> done);
 
-    /// How many keys each has, with those whose time is over.
+    /// Returns the number of keys per cache, including expired ones.
     Map<String, Integer> sizes();
 }

@@ -2,10 +2,11 @@ package io.mainstay.coordination.api;
 
 import java.util.List;
 
-/// What became of a client's changes.
+/// The result of a client's atomic write.
 ///
-/// @param zxid the last change that this node shows: a client that is told it finds nothing older afterwards
-/// @param results one for each change
+/// @param zxid the last change visible on this node; a client that receives it never reads older
+///     state afterwards
+/// @param results one per change
 public record WriteOutcome(long zxid, List<ZnodeChangeResult> results) {
 
     public static WriteOutcome failed(long zxid, CoordinationError error) {

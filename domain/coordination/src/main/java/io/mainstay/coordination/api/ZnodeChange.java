@@ -6,23 +6,24 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// One change that a client asks for. Nothing in it has been checked but its size.
+/// One change to a znode that a client requests, like ZooKeeper's `Op`. Only its size has been
+/// validated.
 public sealed interface ZnodeChange {
 
     String path();
 
-    /// @param ttlMs for modes with a time to live, else 0
+    /// @param ttlMs the TTL for TTL modes, otherwise 0
     record Create(
             String path, byte @Nullable [] data, List<Acl> acl, CreateMode mode, long ttlMs)
             implements ZnodeChange {}
 
-    /// @param version that the znode must have; -1: any
+    /// @param version the expected version, or -1 for any
     record Delete(String path, int version) implements ZnodeChange {}
 
     record SetData(String path, byte @Nullable [] data, int version) implements ZnodeChange {}
 
     record SetAcl(String path, List<Acl> acl, int version) implements ZnodeChange {}
 
-    /// Changes nothing and fails if the version is another.
+    /// Changes nothing, and fails if the znode has a different version.
     record CheckVersion(String path, int version) implements ZnodeChange {}
 }

@@ -2,18 +2,18 @@ package io.mainstay.coordination.api;
 
 import io.mainstay.coordination.tree.Znode;
 
-/// What became of one change.
+/// The result of one [ZnodeChange].
 public sealed interface ZnodeChangeResult {
 
-    /// @param path with the number of a sequential znode
+    /// @param path the actual path, including the sequence number of a sequential znode
     record Created(String path, Znode node) implements ZnodeChangeResult {}
 
     record Deleted() implements ZnodeChangeResult {}
 
-    /// Data or access list are new.
+    /// The data or the ACL was set.
     record Changed(Znode node) implements ZnodeChangeResult {}
 
-    /// The version was the right one.
+    /// The version matched.
     record Checked() implements ZnodeChangeResult {}
 
     record Failed(CoordinationError error) implements ZnodeChangeResult {}

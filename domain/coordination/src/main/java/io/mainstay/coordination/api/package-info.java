@@ -1,4 +1,5 @@
-/// What the coordination domain offers: a tree of znodes as ZooKeeper's clients know it. Start with [Coordination].
+/// The API of the coordination domain: a ZooKeeper-compatible znode tree, plus locks, ids, Bloom
+/// filters and shared caches. Start with [Coordination].
 @NullMarked
 package io.mainstay.coordination.api;
 

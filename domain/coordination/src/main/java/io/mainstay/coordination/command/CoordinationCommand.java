@@ -10,53 +10,59 @@ import java.util.List;
 /// A command in the log of the raft group that holds a tree.
 public sealed interface CoordinationCommand {
 
-    /// @param password that a client shows to have the session on another connection
+    /// @param password the secret that a client presents to resume the session on another
+    ///     connection
     record OpenSession(int timeoutMs, byte[] password) implements CoordinationCommand {}
 
-    /// The session moves to another connection: whoever had it before is refused from then on.
+    /// Moves a session to a new connection. Requests from the previous connection are rejected from
+    /// then on.
     record AttachSession(long session, byte[] password, int timeoutMs)
             implements CoordinationCommand {}
 
-    /// Ends a session with all its ephemeral znodes.
+    /// Closes a session and deletes its ephemeral znodes.
     ///
-    /// @param generation nothing happens if the session was attached since
+    /// @param generation the expected generation; the command has no effect if the session was
+    ///     reattached since
     record CloseSession(long session, int generation) implements CoordinationCommand {}
 
-    /// Changes of one client: all of them, or none.
+    /// Applies one client's changes atomically.
     ///
-    /// @param session 0: an operator, who has none
-    /// @param identities what the connection proved to be
+    /// @param session 0 for an operator, who has no session
+    /// @param identities the authenticated identities of the connection
     record Write(long session, int generation, List<AclIdentity> identities, List<ZnodeChange> changes)
             implements CoordinationCommand {}
 
-    /// Deletes containers and znodes whose time to live has passed, each only if that is still so.
+    /// Deletes empty containers and expired TTL znodes. Each is checked again when the command is
+    /// applied.
     record Sweep(List<String> paths) implements CoordinationCommand {}
 
-    /// Numbers of changes go on above `zxid`: after a restore no client may see one again.
+    /// Makes zxids continue above `zxid`, so that no client sees a zxid twice after a restore.
     record RaiseZxid(long zxid) implements CoordinationCommand {}
 
-    /// @param mayWait whether it may stand in line
+    /// @param mayWait whether the request is queued if the lock is busy
     record Acquire(LockRequest request, boolean mayWait) implements CoordinationCommand {}
 
-    /// Gives permits of a lock back, or waits no longer.
+    /// Releases permits of a lock, or cancels a wait.
     record Release(long session, String name, String holder) implements CoordinationCommand {}
 
-    /// Waits no longer for a lock. Nothing happens if it was given meanwhile: the same wish may stand in line through another node, whose client knows that it has the lock.
+    /// Cancels the wait for a lock. Has no effect if the lock was granted meanwhile: the same
+    /// request may also be waiting through another node, whose client then knows that it holds the
+    /// lock.
     record CancelWait(long session, String name, String holder) implements CoordinationCommand {}
 
-    /// Adds to a counter, unless that would leave it below `min`.
+    /// Adds to a counter, unless the result would be below `min`.
     record AddToCounter(String name, long delta, long min) implements CoordinationCommand {
 
-        /// A counter that may have any value.
+        /// Adds without a lower bound.
         public AddToCounter(String name, long delta) {
             this(name, delta, Long.MIN_VALUE);
         }
     }
 
-    /// Adds keys to a filter.
+    /// Adds keys to a Bloom filter.
     ///
-    /// @param expected for how many the filter is made if it is not there
-    /// @param hashes of the keys, see [io.mainstay.coordination.api.BloomFilters]
+    /// @param expected the expected number of keys, used if the filter has to be created
+    /// @param hashes the hashes of the keys, see [io.mainstay.coordination.api.BloomFilters]
     record AddToFilter(String filter, int expected, long[] hashes) implements CoordinationCommand {}
 
     /// Puts znodes of another ZooKeeper into the tree with their stats: all of them, or none.

@@ -33,13 +33,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Bytes of a [CoordinationCommand]: its kind, then its fields in order. Versions of a znode are written one higher, since -1 is one.
+/// Encodes a [CoordinationCommand] as its kind followed by its fields in order. Znode versions are
+/// stored plus one, because -1 is a valid value.
 public final class CoordinationCommandCodec {
 
-    /// The level at which most of these forms appeared.
+    /// The format level that introduced most of these commands.
     public static final int LEVEL = FormatLevel.CLUSTERS;
 
-    /// The level at which a command's form appeared; of one that is not named here the newest.
+    /// Returns the format level that introduced a command. Commands not listed here get the newest
+    /// level.
     public static int levelOf(CoordinationCommand command) {
         return switch (command) {
             case OpenSession _, AttachSession _, CloseSession _, Write _, Sweep _, RaiseZxid _ ->
@@ -162,7 +164,7 @@ public final class CoordinationCommandCodec {
         }
     }
 
-    /// Whether these are the bytes of a [Write].
+    /// Returns whether the bytes encode a [Write].
     public static boolean isWrite(ByteBuffer command) {
         return command.get(command.position()) == WRITE;
     }

@@ -1,4 +1,5 @@
-/// What goes to the log: requests, checked when they are applied. Start with [CoordinationCommand].
+/// The commands in a tree's raft log, and their encoding. Commands are validated when they are
+/// applied. Start with [CoordinationCommand].
 @NullMarked
 package io.mainstay.coordination.command;
 

@@ -12,7 +12,8 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Filters over the machine that keeps them: keys go into the log as hashes, the same on every node and in every release.
+/// Implements [BloomFilters] on top of the state machine. Keys are logged as hashes, which must be
+/// identical on every node and in every release.
 final class BloomFilterService implements BloomFilters {
 
     private static final long BASIS = 0xcbf29ce484222325L;
@@ -26,7 +27,8 @@ final class BloomFilterService implements BloomFilters {
         this.machine = machine;
     }
 
-    /// FNV-1a of the key's UTF-8, mixed so that both halves are good.
+    /// Computes FNV-1a of the key's UTF-8 bytes, then mixes it so that both 32-bit halves are well
+    /// distributed.
     private static long hash(String key) {
         long hash = BASIS;
         for (byte b : key.getBytes(StandardCharsets.UTF_8)) {

@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// What a key's znode holds: `kind · until · text`.
+/// The data of a cache key's znode: `kind · expiry · value`.
 ///
-/// @param expiresAtMs Unix time: so long it means something
+/// @param expiresAtMs the Unix time until which the entry is valid
 record CacheEntry(Kind kind, long expiresAtMs, @Nullable String value) {
 
     enum Kind implements NumberedEnum {
-        /// Nothing is known.
+        /// No value is cached and no load is in progress.
         NONE(0),
-        /// Somebody makes the text.
+        /// A client is loading the value.
         TASK(1),
         TEXT(2);
 

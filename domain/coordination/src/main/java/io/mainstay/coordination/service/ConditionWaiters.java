@@ -9,34 +9,35 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// Who waits for something to be as they want it: each is told once, when it is so or when their time is over. Thread-safe; consumers run outside the lock.
+/// Callbacks that wait for a named value to meet a condition. Each runs once, when its condition is
+/// met or its deadline passes. Thread-safe; callbacks run outside the lock.
 ///
-/// @param <V> what is looked at
+/// @param <V> the type of the observed value
 final class ConditionWaiters<V> {
 
     private final Function<String, V> values;
 
-    /// Guarded by this.
+    /// Guarded by this object.
     private final Map<String, List<Waiter<V>>> byName = new HashMap<>();
 
     private record Waiter<V>(Predicate<V> condition, long deadlineNanos, Consumer<V> done) {}
 
-    /// @param values the present one of each name
+    /// @param values returns the current value for a name
     ConditionWaiters(Function<String, V> values) {
         this.values = values;
     }
 
-    /// @param deadlineNanos on the monotonic clock
+    /// @param deadlineNanos a time on the monotonic clock
     void add(String name, Predicate<V> condition, long deadlineNanos, Consumer<V> done) {
         synchronized (this) {
             byName.computeIfAbsent(name, none -> new ArrayList<>())
                     .add(new Waiter<>(condition, deadlineNanos, done));
         }
-        // It may have become so before.
+        // The condition may already be met.
         onChanged(name);
     }
 
-    /// Something has another value now.
+    /// Checks the conditions again after the value for `name` has changed.
     void onChanged(String name) {
         V value;
         List<Waiter<V>> ready;
@@ -66,7 +67,7 @@ final class ConditionWaiters<V> {
         return removed;
     }
 
-    /// Tells those whose time is over what there is now.
+    /// Completes the timed-out waiters with the current value.
     void tick(long nowNanos) {
         Map<String, List<Waiter<V>>> timedOut = new HashMap<>();
         synchronized (this) {

@@ -41,7 +41,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.ToLongFunction;
 
-/// Trees of znodes, as a part of the node: each whole in a raft group of services.
+/// The coordination domain of a node. Each znode tree is stored entirely in one `SERVICES` raft
+/// group.
 public final class CoordinationDomain implements Domain {
 
     private static final String MIN_SESSION = "coordination.min-session-ms";
@@ -183,7 +184,7 @@ public final class CoordinationDomain implements Domain {
         return configured == 0 ? Runtime.getRuntime().maxMemory() / 3 : configured;
     }
 
-    /// A loop, because each write that grows a tree calls this.
+    /// Uses a plain loop, because every write that grows a tree calls this.
     private long treeBytes() {
         long bytes = 0;
         for (TreeRuntime tree : trees.values()) {

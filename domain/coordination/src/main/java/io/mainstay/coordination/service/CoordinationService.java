@@ -53,7 +53,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/// One tree over the raft group that holds it. While this node leads the group it ends silent sessions and sweeps what has passed its time.
+/// Implements [Coordination] for one tree on top of its raft group. While this node is the leader,
+/// it also expires sessions and deletes empty containers and expired TTL znodes.
 public final class CoordinationService implements Coordination {
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinationService.class);
@@ -67,7 +68,8 @@ public final class CoordinationService implements Coordination {
 
     static final Duration TICK = Duration.ofMillis(100);
 
-    /// How often znodes that have outlived their time are looked for, in ticks: as often as containers, but once a second at least.
+    /// Max ticks between checks for expired TTL znodes. They are checked as often as containers,
+    /// and at least once a second.
     private static final int MAX_SWEEP_TICKS = 10;
 
     private final Platform platform;
@@ -86,18 +88,18 @@ public final class CoordinationService implements Coordination {
     private final ZnodeSweeper sweeper;
     private final int sweepTicks;
 
-    /// When a rejected write was logged last. A race only logs a line more.
+    /// The time at which a rejected write was last logged. A race only logs one extra line.
     private volatile long warnedAtNanos;
 
-    /// Ticker only.
+    /// Ticker thread only.
     private int ticks;
 
     private long containersSweptAt;
 
     /// @param watches the listener of `machine`
-    /// @param group where `machine` lives
-    /// @param rpc to other nodes
-    /// @param tree its number
+    /// @param group the raft group that hosts `machine`
+    /// @param rpc sends requests to other nodes
+    /// @param tree the tree number
     public CoordinationService(
             Platform platform,
             CoordinationMachine machine,
@@ -138,7 +140,7 @@ public final class CoordinationService implements Coordination {
                                         reply -> done.run()));
     }
 
-    /// Does what time brings. Every [#TICK], on one thread.
+    /// Runs the periodic work. Called every [#TICK], from one thread.
     public void tick() {
         long now = platform.clock().nanoTime();
         locks.tick(now);
@@ -160,8 +162,8 @@ public final class CoordinationService implements Coordination {
     ///
     /// The zxid jumps to the current time in microseconds. A tree makes far fewer than a million
     /// changes per second, so that is above every zxid of the lost history, also after repeated
-    /// restores. All sessions expire: their clients have seen changes that are gone, and their locks
-    /// may have had other holders since.
+    /// restores. All sessions expire: their clients have seen changes that are gone, and their
+    /// locks may have had other holders since.
     ///
     /// @return whether all of it was applied
     CompletableFuture<Boolean> fenceLostHistory() {
@@ -205,7 +207,7 @@ public final class CoordinationService implements Coordination {
         }
     }
 
-    /// Of the leader alone.
+    /// Proposes a command only if this node is the leader.
     private void proposeAsLeader(CoordinationCommand command, Consumer<Object> done) {
         commands.proposeFreeing(
                 CoordinationCommandCodec.levelOf(command),

@@ -25,7 +25,8 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
-/// Locks over the machine that keeps them. Who stands in line does so in the log; that they got the lock is seen in what the machine shows.
+/// Implements [DistributedLocks] on top of the state machine. The wait queue is replicated through
+/// the log, and a waiter learns of its grant from the machine's published state.
 final class DistributedLockService implements DistributedLocks {
 
     private static final long NANOS_PER_MS = 1_000_000L;
@@ -36,11 +37,11 @@ final class DistributedLockService implements DistributedLocks {
     private final ConditionWaiters<Optional<LockView>> lockWaiters;
     private final ConditionWaiters<Long> counterWaiters;
 
-    /// Puts commands into the log.
+    /// Proposes commands to the raft log.
     interface CommandSubmitter {
 
-        /// @param freesSpace whether it leaves less than there was
-        /// @param done gets the machine's reply, or [ProposalFailure]
+        /// @param freesSpace whether the command shrinks the state
+        /// @param done receives the machine's reply, or a [ProposalFailure]
         void submit(CoordinationCommand command, boolean freesSpace, Consumer<Object> done);
     }
 
@@ -64,7 +65,7 @@ final class DistributedLockService implements DistributedLocks {
                 });
     }
 
-    /// Ends waits whose time is over.
+    /// Times out expired waits.
     void tick(long nowNanos) {
         lockWaiters.tick(nowNanos);
         counterWaiters.tick(nowNanos);
@@ -111,14 +112,14 @@ final class DistributedLockService implements DistributedLocks {
         } else if (isQueued(lock, request)) {
             cancelWait(request, done);
         } else if (machine.session(request.session()) != null) {
-            // The same wish was withdrawn through another node.
+            // The same request was cancelled through another node.
             done.accept(new LockOutcome.Busy(0));
         } else {
             done.accept(new LockOutcome.Rejected(Reason.SESSION_EXPIRED));
         }
     }
 
-    /// Should the lock come at this very moment, it is taken.
+    /// Cancels the wait. If the lock was granted in the meantime, the caller keeps it.
     private void cancelWait(LockRequest request, Consumer<LockOutcome> done) {
         submitter.submit(
                 new CancelWait(request.session(), request.name(), request.holder()),

@@ -13,8 +13,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// Each worker number has a counter: the millisecond up to which its ids are given away. Who adds to it owns what was added, and nobody needs a lease or a clock
-/// that is right: a clock that is behind, or a process that stood still, finds other milliseconds and not the same.
+/// Implements [IdAllocator] with one replicated counter per worker number. The counter holds the
+/// millisecond up to which that worker's ids are reserved, and a caller owns the range that it
+/// adds.
+///
+/// Uniqueness needs neither leases nor correct clocks: a node with a slow clock, or one that was
+/// paused, simply reserves different milliseconds.
 final class IdAllocatorService implements IdAllocator {
 
     private static final String COUNTER_PREFIX = "mainstay.ids.";
@@ -22,14 +26,14 @@ final class IdAllocatorService implements IdAllocator {
     /// The counter that holds the first millisecond that is safe to use after a restore.
     private static final String FLOOR = COUNTER_PREFIX + "floor";
 
-    /// How far ahead of the clock ids may be reserved: [#MAX_AHEAD_MS] and a span of one minute,
-    /// with a wide margin for clock skew and for bursts that exhaust all workers.
+    /// Max distance by which reserved ids may be ahead of the clock: [#MAX_AHEAD_MS] plus a
+    /// one-minute span, with a wide margin for clock skew and for bursts that exhaust all workers.
     private static final long RESERVED_AHEAD_MS = 10 * 60_000;
 
-    /// For [#next]: one that nobody uses up is lost.
+    /// Length of the span that [#next] reserves. Its unused ids are lost.
     private static final int LOCAL_SPAN_MS = 1_000;
 
-    /// A worker that is further ahead of the time is left alone, if there is another.
+    /// A worker whose counter is further ahead of the clock is skipped if another is available.
     private static final long MAX_AHEAD_MS = 10_000;
 
     private static final int MAX_ATTEMPTS = 8;
@@ -38,7 +42,7 @@ final class IdAllocatorService implements IdAllocator {
     private final Clock clock;
     private final RandomGenerator random;
 
-    /// Guarded by this, as is the next one.
+    /// Guarded by this object, as is the next field.
     private @Nullable IdSpan localSpan;
 
     private long lastUsedIndex;
@@ -68,9 +72,9 @@ final class IdAllocatorService implements IdAllocator {
 
     /// The latest end of a span that is handed out now.
     ///
-    /// After a restore, ids run ahead of the clock. The next restore knows only its own clock, so no
-    /// span may pass the floor that it would set a millisecond from now. There is no limit if the
-    /// clock is behind the time of the restore, since it would stop all ids.
+    /// After a restore, ids run ahead of the clock. The next restore knows only its own clock, so
+    /// no span may pass the floor that it would set a millisecond from now. There is no limit if
+    /// the clock is behind the time of the restore, since it would stop all ids.
     private long maxUntilMs() {
         long now = now();
         long floor = locks.counter(FLOOR);
@@ -82,7 +86,7 @@ final class IdAllocatorService implements IdAllocator {
     public void reserveSpan(int lengthMs, Consumer<@Nullable IdSpan> done) {
         int worker = chooseWorker();
         String counter = COUNTER_PREFIX + worker;
-        // What has passed belongs to nobody.
+        // Skip the milliseconds that have already passed.
         long elapsedMs = Math.max(0, earliestMs() - locks.counter(counter));
         locks.addToCounter(
                 counter,
@@ -96,7 +100,7 @@ final class IdAllocatorService implements IdAllocator {
         return endMs > fromMs ? new IdSpan(worker, fromMs, endMs) : null;
     }
 
-    /// One whose time is not used up, if a few looks find it.
+    /// Picks a random worker that is not too far ahead of the clock, if a few attempts find one.
     private int chooseWorker() {
         long maxFromMs = Math.min(earliestMs() + MAX_AHEAD_MS, maxUntilMs() - 1);
         int candidate = random.nextInt(IdSpan.WORKERS);
@@ -126,14 +130,14 @@ final class IdAllocatorService implements IdAllocator {
     }
 
     private synchronized void adoptSpan(IdSpan span) {
-        // Ids of this node rise: one that came too late to be of use is left out.
+        // Ignore a span that arrives too late, so that this node's ids keep increasing.
         if (localSpan == null || span.untilMs() > localSpan.untilMs()) {
             localSpan = span;
             lastUsedIndex = Math.max(lastUsedIndex, span.fromMs() * IdSpan.SEQUENCES_PER_MS - 1);
         }
     }
 
-    /// None if the present span has not so many.
+    /// Returns `count` ids, or an empty list if the local span has too few left.
     private synchronized List<Long> takeFromLocalSpan(int count) {
         IdSpan span = localSpan;
         if (span == null) {

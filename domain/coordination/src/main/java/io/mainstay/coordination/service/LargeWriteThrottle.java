@@ -23,7 +23,7 @@ final class LargeWriteThrottle {
         return bytes > CommandBatcher.MAX_SMALL_COMMAND_BYTES - (32 << 10);
     }
 
-    /// @param onCapacity runs once after the next large write has completed, if this returns false
+    /// @param onCapacity if the result is false, runs once after the next large write has completed
     boolean hasCapacity(int bytes, Runnable onCapacity) {
         if (!isLarge(bytes)) {
             return true;

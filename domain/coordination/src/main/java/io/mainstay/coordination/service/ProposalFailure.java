@@ -3,9 +3,9 @@ package io.mainstay.coordination.service;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.ProposalOutcome;
 
-/// Takes the place of a machine's reply where there is none.
+/// Replaces the state machine's reply when a proposal was rejected or its outcome is unknown.
 ///
-/// @param mayHaveApplied whether it may have
+/// @param mayHaveApplied true if the outcome is unknown, false if the proposal was rejected
 record ProposalFailure(boolean mayHaveApplied, String message) {
 
     static final CommandBatcher.FailureReplyFactory<Object> FACTORY =

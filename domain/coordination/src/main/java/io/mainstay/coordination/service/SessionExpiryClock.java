@@ -9,15 +9,17 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/// Says which sessions have been silent for too long. Pure: times are handed in, as monotonic
+/// Finds the sessions whose timeout has passed. Does no I/O; callers pass the time in monotonic
 /// nanoseconds.
 ///
-/// Nothing of it is in the log: whoever leads anew gives every session its whole time again, and a
-/// leader that did not run for a while adds that time to all. [#lastHeartbeats] may be called by
-/// any thread, the rest by the one that ticks.
+/// This state is not replicated. A new leader restarts the full timeout of every session, and a
+/// leader that was paused extends all timeouts by the pause.
+///
+/// Any thread may call [#touch]. The other methods are confined to the ticker thread.
 final class SessionExpiryClock {
 
-    /// Ticks further apart than this are a pause of this process, in which nobody could be heard.
+    /// A longer gap between ticks counts as a process pause, during which no heartbeat could be
+    /// received.
     private static final long PAUSE_NANOS = 1_000_000_000L;
 
     private static final long NANOS_PER_MS = 1_000_000L;
@@ -28,7 +30,8 @@ final class SessionExpiryClock {
     private static final class LastHeartbeat {
         volatile long atNanos;
 
-        /// Of the session when it was looked at last: a client that took it to another connection is alive. Ticker only.
+        /// The session's generation at the last check. A reconnect counts as a heartbeat. Ticker
+        /// thread only.
         int generation;
 
         LastHeartbeat(long atNanos) {
@@ -36,7 +39,7 @@ final class SessionExpiryClock {
         }
     }
 
-    /// Notes a sign of life.
+    /// Records a heartbeat.
     void touch(long session, long now) {
         LastHeartbeat existing = lastHeartbeats.get(session);
         if (existing == null) {
@@ -46,20 +49,21 @@ final class SessionExpiryClock {
         }
     }
 
-    /// Who was heard since the last call, where another node leads.
+    /// Returns and clears the sessions touched since the last call. Used on followers.
     List<Long> drainTouched() {
         List<Long> sessions = List.copyOf(lastHeartbeats.keySet());
         sessions.forEach(lastHeartbeats::remove);
         return sessions;
     }
 
-    /// Leadership begins: nobody has been silent yet.
+    /// Restarts the timeouts of all sessions.
     void onLeadershipGained(long now) {
         lastHeartbeats.clear();
         lastTick = now;
     }
 
-    /// The sessions that have to end, in order of their ids. One that is asked for again has not ended yet.
+    /// Returns the expired sessions, sorted by id. A session is returned again on each call until
+    /// it is closed.
     List<SessionView> findExpired(long now, Collection<SessionView> sessions) {
         long pause = now - lastTick;
         lastTick = now;
@@ -78,7 +82,7 @@ final class SessionExpiryClock {
             }
         }
         if (lastHeartbeats.size() > 2 * sessions.size() + 64) {
-            // A set: each of them is looked for in it.
+            // Use a set, because retainAll looks up every key.
             lastHeartbeats.keySet()
                     .retainAll(sessions.stream().map(SessionView::id).collect(Collectors.toSet()));
         }

@@ -6,11 +6,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the node that leads says to the sessions that another one has heard: it ends silent
-/// sessions, so it must know of them.
+/// The leader's response to the session heartbeats that another node forwards. The leader expires
+/// sessions, so it must learn of every heartbeat.
 ///
-/// @param fromLeader whether it leads
-/// @param ended those that are over, or as good as that
+/// @param fromLeader whether the responding node confirmed that it is the leader
+/// @param ended the sessions that have ended or are being expired
 record SessionHeartbeatResponse(boolean fromLeader, List<Long> ended) {
 
     static final SessionHeartbeatResponse NOT_LEADER = new SessionHeartbeatResponse(false, List.of());
@@ -34,7 +34,8 @@ record SessionHeartbeatResponse(boolean fromLeader, List<Long> ended) {
                 }
             };
 
-    /// The answer has a byte, 1 if it is sure, and the sessions that are over. Older nodes answer with nothing at all.
+    /// Encodes a response as one byte (1 if `fromLeader`) followed by the ended sessions. Older
+    /// nodes send an empty response.
     private static final RpcMethod.Codec<SessionHeartbeatResponse> RESPONSE_CODEC =
             new RpcMethod.Codec<>() {
                 @Override
@@ -53,12 +54,13 @@ record SessionHeartbeatResponse(boolean fromLeader, List<Long> ended) {
                 }
             };
 
-    /// Soon enough to ask the next leader where this one stands still.
+    /// Short enough to retry on the next leader if this one stalls.
     private static final long TIMEOUT_MS = 500;
 
-    /// What is not told is heard again soon: clients say something three times in the time of their session.
+    /// Returns the RPC that forwards heartbeats. A lost request is harmless, because clients send
+    /// three heartbeats per session timeout.
     ///
-    /// @param tree its number
+    /// @param tree the tree number
     static RpcMethod<List<Long>, SessionHeartbeatResponse> rpcType(int tree) {
         return new RpcMethod<>(
                 RpcMethod.Numbers.COORDINATION_HEARTBEATS + tree - 1, TIMEOUT_MS, REQUEST_CODEC, RESPONSE_CODEC);

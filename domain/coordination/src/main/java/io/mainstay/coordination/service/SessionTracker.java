@@ -18,24 +18,26 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
-/// Ends sessions of which nobody has heard for their time, while this node leads their raft group.
-/// Otherwise it tells the node that leads who was heard here.
+/// Expires sessions while this node leads their raft group. On a follower, forwards the session
+/// heartbeats to the leader.
 ///
-/// A [#heartbeat] is a promise: once it is answered, the session lives for its whole time from the
-/// call on, whoever leads meanwhile. So a client that counts its time from there knows that its
-/// session may be over no later than anybody else does. It holds because
-/// - the leader notes the beat first and then asks a majority whether it still leads: who leads
-///   after that gives every session its whole time anew;
-/// - what the leader decides about silent sessions it decides before it looks whether the beat came
-///   too late, or it sees the beat.
+/// A confirmed [#heartbeat] guarantees that the session lives for its full timeout counted from the
+/// call, across leader changes. A client that counts from the same moment therefore knows that its
+/// session may have expired no later than any other client does. Two rules give this guarantee:
+/// - The leader records the heartbeat first and then confirms its leadership with a majority. Any
+///   later leader restarts the full timeout of every session.
+/// - An expiry check either sees the heartbeat, or marks the session as expiring before the
+///   heartbeat's liveness check.
 final class SessionTracker {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionTracker.class);
 
-    /// After which a beat is given up: its client had better ask another node. Longer than another leader takes.
+    /// A heartbeat that is unconfirmed after this time fails, so that its client tries another
+    /// node. Longer than a leader election takes.
     private static final long HEARTBEAT_TIMEOUT_NANOS = 3_000_000_000L;
 
-    /// So many are looked at in each tick; of more in every second one, and so on, and then silence lasts that much longer.
+    /// Up to this many sessions are checked on every tick. More are checked on every second tick,
+    /// and so on, which delays their expiry accordingly.
     private static final int SESSIONS_PER_TICK = 10_000;
 
     private static final int MAX_TICKS_BETWEEN_CHECKS = 5;
@@ -49,21 +51,21 @@ final class SessionTracker {
     private final SessionExpiryClock expiryClock = new SessionExpiryClock();
     private final ConcurrentLinkedQueue<PendingHeartbeat> heartbeats = new ConcurrentLinkedQueue<>();
 
-    /// Sessions whose end is under way. Marks are put under the lock of this.
+    /// Sessions whose close command is pending. Entries are added while holding this object's lock.
     private final ConcurrentHashMap<Long, Boolean> expiring = new ConcurrentHashMap<>();
 
     private volatile int leadingTerm = -1;
 
-    /// The term whose sessions the clock watches. Ticker only.
+    /// The term for which the expiry clock was started. Ticker thread only.
     private int trackedTerm = -1;
 
-    /// Ticker only.
+    /// Ticker thread only.
     private int ticks;
 
-    /// @param done whether the session lives
+    /// @param done receives whether the session is alive
     private record PendingHeartbeat(long session, long receivedNanos, Consumer<Boolean> done) {}
 
-    /// Proposes the end of a session.
+    /// Proposes the command that closes a session.
     interface SessionCloser {
         void close(SessionView session, Runnable done);
     }
@@ -100,9 +102,9 @@ final class SessionTracker {
         return leadingTerm >= 0;
     }
 
-    /// Notes a sign of life. Any thread.
+    /// Records activity of a session. Callable from any thread.
     void touch(long session) {
-        // What strangers make up is not remembered.
+        // Ignore unknown ids, so that untrusted clients cannot fill the map.
         if (machine.session(session) != null) {
             expiryClock.touch(session, time.nanoTime());
         }
@@ -119,7 +121,7 @@ final class SessionTracker {
     }
 
     private synchronized boolean isAlive(long session) {
-        // In this order: a mark goes when the session has gone.
+        // The order matters: the expiring mark is removed only after the session is gone.
         return !expiring.containsKey(session) && machine.session(session) != null;
     }
 
@@ -163,8 +165,8 @@ final class SessionTracker {
         return expired;
     }
 
-    /// Runs `onConfirmed` if this node still leads in `term` after this call, with everything
-    /// applied that was committed before; else `onUnconfirmed`.
+    /// Runs `onConfirmed` if this node still leads in `term` after this call and has applied
+    /// everything committed before it. Otherwise runs `onUnconfirmed`.
     private void confirmLeadership(int term, Runnable onConfirmed, Runnable onUnconfirmed) {
         group.awaitReadable(() -> (leadingTerm == term ? onConfirmed : onUnconfirmed).run(), reason -> onUnconfirmed.run());
     }
@@ -177,7 +179,7 @@ final class SessionTracker {
         }
         int leader = group.status().leader();
         if (leader < 0) {
-            // Who leads next gives every session its whole time.
+            // Dropping the touched sessions is safe: the next leader restarts all timeouts.
             retryOrFail(batch);
             return;
         }

@@ -27,22 +27,25 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// Each key is a znode with a time to live, `/mainstay/cache/<cache>/<key>`. Who changes it from "nothing" to "task" makes the text; the change's zxid is the token. Every
-/// step names the version that it has seen, so of two that want the same one gets it.
+/// Implements [SharedCaches] with one TTL znode per key, `/mainstay/cache/<cache>/<key>`.
+///
+/// The client that moves an entry to the loading state (`TASK`) loads the value, and the zxid of
+/// that write is its token. Every write is conditional on the znode's version, so only one of two
+/// racing clients wins.
 final class SharedCacheService implements SharedCaches {
 
     private static final String ROOT_PARENT = "/mainstay";
     private static final String ROOT = ROOT_PARENT + "/cache";
     private static final List<AclIdentity> OPERATOR = List.of(AclIdentity.SUPER);
 
-    /// They are for caches, not for clients of ZooKeeper: no password has this digest.
+    /// Denies ZooKeeper clients access to cache znodes: no password has this digest.
     private static final List<Acl> DENY_ALL =
             List.of(new Acl(Acl.ALL, new AclIdentity("digest", "cache:none")));
 
-    /// A znode outlives what it holds, so that who comes late finds out.
+    /// A znode outlives its entry by this margin, so that a late loader can detect that it is late.
     private static final long TTL_MARGIN_MS = 60_000;
 
-    /// The tree is in memory: what it may take with everything else in there.
+    /// Max data size of the whole in-memory tree. Above it, no new loads start.
     private static final long MAX_TREE_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private static final int MAX_RETRIES = 10;
@@ -58,8 +61,8 @@ final class SharedCacheService implements SharedCaches {
         this.random = random;
     }
 
-    /// @param deadlineNanos it waits no longer
-    /// @param retriesLeft left, if others are quicker each time
+    /// @param deadlineNanos the end of the wait for another client's load
+    /// @param retriesLeft the remaining retries after lost races
     private record Lookup(LookupRequest request, long deadlineNanos, int retriesLeft, Consumer<LookupResult> done) {
 
         Lookup retry() {
@@ -67,7 +70,7 @@ final class SharedCacheService implements SharedCaches {
         }
     }
 
-    /// Any text is a good name.
+    /// Encodes any string as a valid path segment.
     private static String encodeSegment(String name) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8).replace(".", "%2E");
     }
@@ -76,7 +79,7 @@ final class SharedCacheService implements SharedCaches {
         return ROOT + "/" + encodeSegment(cache) + "/" + encodeSegment(key);
     }
 
-    /// Looks again for those who wait. From time to time, on one thread.
+    /// Retries the lookups that are waiting for a load. Called periodically, from one thread.
     void tick() {
         for (int left = waiting.size(); left > 0; left--) {
             Lookup one = waiting.poll();
@@ -145,7 +148,7 @@ final class SharedCacheService implements SharedCaches {
         }
     }
 
-    /// Whether somebody else was quicker, or a folder is missing.
+    /// Returns whether the write lost a race or a parent znode is missing.
     private static boolean isRetriable(CoordinationError error) {
         return error == CoordinationError.NO_NODE
                 || error == CoordinationError.NODE_EXISTS
@@ -160,7 +163,7 @@ final class SharedCacheService implements SharedCaches {
             return List.of(new ZnodeChange.SetData(path, data, node.version()));
         }
         ZnodeChange create = new ZnodeChange.Create(path, data, DENY_ALL, CreateMode.TTL, lifetimeMs + TTL_MARGIN_MS);
-        // A time to live is for life.
+        // A znode's TTL cannot be changed, so recreate the znode.
         return node == null
                 ? List.of(create)
                 : List.of(new ZnodeChange.Delete(path, node.version()), create);
@@ -170,7 +173,7 @@ final class SharedCacheService implements SharedCaches {
         coordination.write(0, 0, OPERATOR, changes, outcome -> done.accept(result(outcome)));
     }
 
-    /// Of the last change, or why none of them happened.
+    /// Returns the result of the last change, or the error that failed the whole write.
     private static ZnodeChangeResult result(WriteOutcome outcome) {
         ZnodeChangeResult result = outcome.results().getLast();
         for (ZnodeChangeResult one : outcome.results()) {
@@ -181,7 +184,8 @@ final class SharedCacheService implements SharedCaches {
         return result;
     }
 
-    /// What is there already is no fault. The folder of a cache goes with its last key.
+    /// Creates the parent znodes and ignores those that exist. A cache's parent is a container,
+    /// which is deleted after its last key.
     private void createParents(String cache, Runnable then) {
         List<ZnodeChange> parents = new ArrayList<>();
         parents.add(new ZnodeChange.Create(ROOT_PARENT, null, DENY_ALL, CreateMode.PERSISTENT, 0));
@@ -234,11 +238,11 @@ final class SharedCacheService implements SharedCaches {
 
     @Override
     public void remove(String cache, String key, Consumer<Boolean> done) {
-        // Its znode stays: who has a task for it finds another version.
+        // Keep the znode, so that a load in progress sees a different version.
         replace(cache, key, 0, CacheEntry.EMPTY, 0, MAX_RETRIES, done);
     }
 
-    /// @param token 0: whatever is there
+    /// @param token 0 to replace unconditionally
     private void replace(
             String cache,
             String key,

@@ -40,7 +40,8 @@ public final class TreeMemoryLimit {
         return tree.dataBytes() + tree.count() * ZNODE_BYTES;
     }
 
-    /// By how many bytes the changes would grow the tree. Deletions are not subtracted.
+    /// Returns the number of bytes by which the changes would grow the tree. Deletions are not
+    /// subtracted.
     static long growth(ZnodeTree tree, List<ZnodeChange> changes) {
         long bytes = 0;
         for (ZnodeChange change : changes) {
@@ -65,9 +66,9 @@ public final class TreeMemoryLimit {
                 : Math.max(0, length - existing.dataLength());
     }
 
-    /// Reserves room for a write until [#release].
+    /// Reserves memory for a write until [#release] is called.
     ///
-    /// @return why there is no room, or `null` on success
+    /// @return an error message if a limit would be exceeded, or `null` on success
     @Nullable String reserve(ZnodeTree tree, long growth) {
         if (growth == 0) {
             return null;

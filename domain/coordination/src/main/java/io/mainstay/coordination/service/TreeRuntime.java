@@ -9,7 +9,8 @@ import io.mainstay.platform.Platform;
 
 import org.jspecify.annotations.Nullable;
 
-/// One tree of this node: what its raft group applies, and what heads call once groups run.
+/// The components of one tree on this node: its state machine, its watches and, once the raft
+/// groups run, the service that heads call.
 final class TreeRuntime {
 
     final int number;
@@ -19,7 +20,7 @@ final class TreeRuntime {
     /// `null` before [#start].
     volatile @Nullable CoordinationService service;
 
-    /// @param number as of [io.mainstay.coordination.api.CoordinationTrees]
+    /// @param number the tree number, see [io.mainstay.coordination.api.CoordinationTrees]
     TreeRuntime(int number) {
         this.number = number;
     }

@@ -1,4 +1,5 @@
-/// What heads call, over one raft group. Start with [CoordinationService].
+/// Implements the coordination API on top of one raft group per tree. Start with
+/// [CoordinationService].
 @NullMarked
 package io.mainstay.coordination.service;
 

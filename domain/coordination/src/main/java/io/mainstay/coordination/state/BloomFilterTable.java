@@ -14,16 +14,16 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Bits of the [BloomFilters]. Owned by the machine's apply thread, but for [#mightContain]: a bit
-/// that is seen before its command is answered does no harm.
+/// Stores the bits of the [BloomFilters]. Confined to the apply thread, except for [#mightContain]:
+/// it is harmless to see a bit before its command completes.
 final class BloomFilterTable {
 
     private static final int MAX_FILTERS = 1_000;
 
-    /// Of all together: each snapshot has them.
+    /// Max size of all filters together, because every snapshot contains them.
     private static final long MAX_TOTAL_BYTES = 16L << 20;
 
-    /// With seven bits for each key and ten of room one answer in a hundred is wrong.
+    /// Ten bits per key and seven hash functions give 1 % false positives.
     private static final int BITS_PER_KEY = 10;
 
     private static final int HASHES = 7;
@@ -31,7 +31,7 @@ final class BloomFilterTable {
     private final ConcurrentSkipListMap<String, Filter> filters = new ConcurrentSkipListMap<>();
     private long bytes;
 
-    /// @param addCount how often something was
+    /// @param addCount the total number of additions
     private record Filter(AtomicLongArray words, AtomicLong addCount) {
 
         static Filter of(int words) {
@@ -56,14 +56,16 @@ final class BloomFilterTable {
             return true;
         }
 
-        /// Both halves of one hash make as many as are needed.
+        /// Derives the hash function with this number from the two halves of one hash (double
+        /// hashing).
         private long bit(long hash, int number) {
             long mixed = (hash & 0xffff_ffffL) + number * (hash >>> 32 | 1);
             return Math.floorMod(mixed, (long) words.length() << 6);
         }
     }
 
-    /// @return how often something was added to it; `null`: there are too many
+    /// @return the filter's total number of additions, or `null` if the name is invalid or a limit
+    ///     on filters is reached
     @Nullable Long add(String name, int expected, long[] hashes) {
         Filter filter = filters.get(name);
         if (filter == null) {
@@ -96,13 +98,13 @@ final class BloomFilterTable {
         return removed != null;
     }
 
-    /// Any thread.
+    /// Callable from any thread.
     boolean mightContain(String name, long hash) {
         Filter filter = filters.get(name);
         return filter != null && filter.mightContain(hash);
     }
 
-    /// Any thread; the numbers may be a moment old.
+    /// Callable from any thread; the counts may be slightly stale.
     Map<String, Long> addCounts() {
         TreeMap<String, Long> all = new TreeMap<>();
         filters.forEach((name, filter) -> all.put(name, filter.addCount.get()));
@@ -142,7 +144,7 @@ final class BloomFilterTable {
         bytes = 0;
     }
 
-    /// Equal on every member.
+    /// Returns a digest that is equal on every replica.
     long digest() {
         long digest = 0;
         for (Map.Entry<String, Filter> each : filters.entrySet()) {

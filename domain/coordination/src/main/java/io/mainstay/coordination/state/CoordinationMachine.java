@@ -49,18 +49,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongConsumer;
 
-/// A tree of znodes with its sessions: ZooKeeper's data model over one raft group.
+/// The state machine of a znode tree and its sessions: ZooKeeper's data model on one raft group.
 ///
-/// Requests are checked when they are applied, against the tree as it is then, so that there is no second picture of it anywhere. Every change has a number of its
-/// own, its zxid: it counts the changes of this tree and not the entries of the log, of which one may hold many changes. Numbers never go back.
+/// Requests are validated against the current tree when they are applied, so no second, speculative
+/// version of the tree is needed. Every change gets its own zxid. Zxids count the changes of this
+/// tree, not log entries, because one entry may hold many changes. They never decrease.
 ///
-/// Owned by the apply thread of its raft group; [#sessions] may be called by anybody.
+/// Confined to the apply thread of its raft group. Any thread may call [#sessions].
 public final class CoordinationMachine implements StateMachine<CoordinationCommand, Object> {
 
-    /// Session ids look like ZooKeeper's: positive, none of them small.
+    /// Makes session ids resemble ZooKeeper's: positive and large.
     static final long FIRST_SESSION = 1L << 56;
 
-    /// In place of the value of a counter that could not be changed.
+    /// The reply for a counter that could not be changed.
     public static final String NO_VALUE = "no value";
 
     private static final int MAX_SWEEP_CHARS = 128 << 10;
@@ -68,7 +69,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     private final TreeListener listener;
     private final TreeMap<Long, SessionState> sessions = new TreeMap<>();
 
-    /// Containers and znodes with a time to live.
+    /// Paths of containers and TTL znodes.
     private final TreeSet<String> expirablePaths = new TreeSet<>();
 
     private final ConcurrentHashMap<Long, SessionView> publishedSessions = new ConcurrentHashMap<>();
@@ -87,7 +88,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     private volatile int publishedEphemeralCount;
     private volatile boolean publishedHasExpirable;
 
-    /// @param listener is shown every tree that readers may see
+    /// @param listener receives every published tree
     public CoordinationMachine(TreeListener listener) {
         this.listener = listener;
     }
@@ -102,15 +103,15 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return CoordinationCommandCodec.decode(version, command);
     }
 
-    /// The end of a session is not: it may have any number of znodes.
+    /// Only writes are quick. Closing a session is not, because it may delete any number of znodes.
     @Override
     public boolean isCheapToApply(ByteBuffer command) {
         return CoordinationCommandCodec.isWrite(command);
     }
 
-    /// Replies are [SessionOutcome]s, [WriteOutcome]s, [ImportOutcome]s, [LockOutcome]s, the value
-    /// of a counter as a [Long], [BelowFloor] or [#NO_VALUE], and how often something was added to
-    /// a filter, likewise.
+    /// Applies a command. The reply is a [SessionOutcome], [WriteOutcome], [ImportOutcome] or
+    /// [LockOutcome]. For a counter it is the new value as a [Long], [BelowFloor] or [#NO_VALUE].
+    /// For an addition to a Bloom filter it is the number of additions or [#NO_VALUE].
     @Override
     public Applied<Object> apply(long offset, long timeMs, CoordinationCommand command) {
         return Applied.of(
@@ -160,7 +161,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
                 tree.zxid());
     }
 
-    /// Moves on to a number without a change of the tree.
+    /// Sets the zxid without changing any znode.
     private void advanceZxid(long zxid) {
         tree = new ZnodeTree(tree.root(), zxid, tree.count(), tree.dataBytes(), tree.digest());
     }
@@ -216,7 +217,8 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return new WriteOutcome(tree.zxid(), results);
     }
 
-    /// What was done is undone by forgetting the edit; the results say which change was to blame.
+    /// Marks all results except the failed one as rolled back. The rollback itself consists of
+    /// discarding the edit.
     private static List<ZnodeChangeResult> rolledBack(List<ZnodeChangeResult> results, int count) {
         int failed = results.size() - 1;
         for (int i = 0; i < count; i++) {
@@ -274,7 +276,8 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return new WriteOutcome(tree.zxid(), results);
     }
 
-    /// A container that never had a child waits for its first one.
+    /// Returns whether a container or TTL znode is due for deletion. A container that has never had
+    /// a child is kept.
     private static boolean isExpired(Znode node, long nowMs) {
         return node.children().isEmpty()
                 && (node.isContainer()
@@ -309,7 +312,8 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return new WriteOutcome(tree.zxid(), List.of());
     }
 
-    /// Each step of a lock has a number of its own, as changes of the tree have: a token is never given twice.
+    /// Every lock operation takes its own zxid, as tree changes do, so a fencing token is never
+    /// issued twice.
     private LockOutcome acquire(Acquire acquire) {
         if (!sessions.containsKey(acquire.request().session())) {
             return new LockOutcome.Rejected(LockOutcome.Reason.SESSION_EXPIRED);
@@ -328,44 +332,43 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return locks.cancelWait(cancel.session(), cancel.name(), cancel.holder(), tree.zxid());
     }
 
-    /// A counter that would have fallen too low is told as it is, in [BelowFloor].
+    /// Replies with [BelowFloor] and the current value if the counter would fall below its minimum.
     private Object addToCounter(AddToCounter count) {
         long before = locks.counter(count.name());
         Long value = locks.addToCounter(count.name(), count.delta(), count.min());
         return before + count.delta() < count.min() ? new BelowFloor(before) : orNoValue(value);
     }
 
-    /// A counter did not change.
+    /// The reply when a counter was left unchanged because it would fall below the minimum.
     ///
-    /// @param value what it is
+    /// @param value the counter's current value
     public record BelowFloor(long value) {}
 
     private static Object orNoValue(@Nullable Long value) {
         return value == null ? NO_VALUE : value;
     }
 
-    /// Whether a key with that hash may have been added. Any thread.
+    /// Returns whether a key with this hash may have been added. Callable from any thread.
     public boolean mightContain(String filter, long hash) {
         return filters.mightContain(filter, hash);
     }
 
-    /// How often something was added to each filter. Any thread.
+    /// Returns the number of additions per Bloom filter. Callable from any thread.
     public Map<String, Long> filters() {
         return filters.addCounts();
     }
 
-    /// Whether there are containers or znodes with a time to live. Any thread.
+    /// Returns whether any containers or TTL znodes exist. Callable from any thread.
     public boolean hasExpirableZnodes() {
         return publishedHasExpirable;
     }
 
-    /// Containers and znodes with a time to live that a [Sweep] would delete now. Apply thread
-    /// only.
+    /// Returns the containers and TTL znodes that a [Sweep] would delete now. Apply thread only.
     ///
-    /// @param nowMs the group's time
-    /// @param includeContainers whether containers are looked at
-    /// @param after only paths that sort after this one
-    /// @param maxPaths paths; fewer if they are long, so that they fit into one command
+    /// @param nowMs the raft group's time
+    /// @param includeContainers false to check only TTL znodes
+    /// @param after return only paths that sort after this one
+    /// @param maxPaths the max result size; long paths reduce it, so that they fit into one command
     public List<String> findExpired(long nowMs, boolean includeContainers, String after, int maxPaths) {
         List<String> paths = new ArrayList<>();
         int chars = 0;
@@ -382,56 +385,58 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return paths;
     }
 
-    /// Paths that end with a session, in order. Apply thread only.
+    /// Returns the sorted paths of a session's ephemeral znodes. Apply thread only.
     public List<String> ephemerals(long session) {
         SessionState state = sessions.get(session);
         return state == null ? List.of() : List.copyOf(state.ephemerals);
     }
 
-    /// Locks as they were when the tree was shown last.
+    /// Returns the locks as last published.
     public Map<String, LockView> locks() {
         return Collections.unmodifiableMap(publishedLocks);
     }
 
-    /// Counters that are not 0, likewise.
+    /// Returns the non-zero counters as last published.
     public Map<String, Long> counters() {
         return Collections.unmodifiableMap(publishedCounters);
     }
 
-    /// `listener` runs on the apply thread when a lock or a counter is shown anew.
+    /// Registers a listener that runs on the apply thread when a changed lock or counter is
+    /// published.
     public void onLockChange(LockListener listener) {
         lockListeners.add(listener);
     }
 
-    /// Hears of locks and counters.
+    /// Receives the names of changed locks and counters.
     public interface LockListener {
         void onLockChanged(String name);
 
         void onCounterChanged(String name);
     }
 
-    /// Whether a session was opened with that password and has not ended.
+    /// Returns whether the session is alive and has this password.
     public boolean isSessionValid(long session, byte[] password) {
         byte[] expected = passwords.get(session);
         return expected != null && MessageDigest.isEqual(expected, password);
     }
 
-    /// Sessions as they were when the tree was shown last.
+    /// Returns the sessions as last published.
     public Collection<SessionView> sessions() {
         return publishedSessions.values();
     }
 
-    /// Znodes that end with a session, when the tree was shown last.
+    /// Returns the number of ephemeral znodes as last published.
     public int ephemeralCount() {
         return publishedEphemeralCount;
     }
 
-    /// `null`: there is none.
+    /// Returns the session, or `null` if it does not exist.
     public @Nullable SessionView session(long id) {
         return publishedSessions.get(id);
     }
 
-    /// `listener` gets each session that ended, on the apply thread, after the tree without its znodes is shown.
+    /// Registers a listener for ended sessions. It runs on the apply thread, after the tree without
+    /// the session's ephemeral znodes is published.
     public void onSessionEnd(LongConsumer listener) {
         endListeners.add(listener);
     }
@@ -498,7 +503,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        // Of what was never shown nobody hears that it has ended: it comes again.
+        // Do not report unpublished sessions as ended: log replay creates them again.
         changedSessions.clear();
         changedSessions.addAll(publishedSessions.keySet());
         sessions.clear();

@@ -18,21 +18,23 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Who holds which lock and who waits for it, in the order in which they came: nobody overtakes, so that a writer is not starved by readers. And counters.
+/// Stores the holders and waiters of each lock, and the counters. Waiters are served in strict FIFO
+/// order, so that readers cannot starve a writer.
 ///
-/// Pure; owned by the machine's apply thread. A token is the zxid of the command that gave the lock.
+/// Deterministic and confined to the apply thread. A fencing token is the zxid of the command that
+/// granted the lock.
 final class DistributedLockTable {
 
-    /// Locks, and counters that are not 0.
+    /// Max number of locks, and separately of non-zero counters.
     private static final int MAX_ENTRIES = 100_000;
 
-    /// Holders and waiters of one lock.
+    /// Counts both holders and waiters.
     private static final int MAX_HOLDERS_PER_LOCK = 10_000;
 
     private final TreeMap<String, LockView> locks = new TreeMap<>();
     private final TreeMap<String, Long> counters = new TreeMap<>();
 
-    /// Names of the locks that a session has or wants.
+    /// The names of the locks that each session holds or waits for.
     private final Map<Long, TreeSet<String>> bySession = new HashMap<>();
 
     private final TreeSet<String> changedLocks = new TreeSet<>();
@@ -46,8 +48,8 @@ final class DistributedLockTable {
         return counters.getOrDefault(name, 0L);
     }
 
-    /// @param mayWait whether it may stand in line
-    /// @param token of the grant
+    /// @param mayWait whether the request is queued if the lock is busy
+    /// @param token the fencing token for a grant
     LockOutcome acquire(LockRequest request, boolean mayWait, long token) {
         if (!request.isValid()) {
             return new LockOutcome.Rejected(Reason.BAD_REQUEST);
@@ -88,7 +90,7 @@ final class DistributedLockTable {
         return request.permits() == LockRequest.BARRIER;
     }
 
-    /// Whether those who have or want the lock meet there; where there is nobody yet, as the newcomer wishes.
+    /// Returns whether the lock is in use as a barrier. For an unused lock, the request decides.
     private static boolean isBarrier(LockView lock, LockRequest request) {
         return Stream.concat(lock.held().stream(), lock.waiting().stream())
                 .findFirst()
@@ -119,7 +121,8 @@ final class DistributedLockTable {
         return free;
     }
 
-    /// Gives the lock to as many of `waiting` as it has permits for, from the first on. Those who meet get it when all have come and those before them have gone.
+    /// Grants the lock to waiters from the head of the queue while permits are free. Barrier
+    /// parties are granted when all have arrived and the previous parties have released.
     private static LockView grant(LockView lock, List<Holder> waiting, long token) {
         List<Holder> held = new ArrayList<>(lock.held());
         long free = freePermits(lock);
@@ -152,7 +155,7 @@ final class DistributedLockTable {
         return new LockOutcome.Released();
     }
 
-    /// As [#release] of one who waits. Who has the lock keeps it, and is told so.
+    /// Like [#release] for a waiter. A holder keeps the lock and receives `Granted`.
     LockOutcome cancelWait(long session, String name, String holder, long token) {
         LockView lock = locks.get(name);
         Holder current = lock == null ? null : lock.findHolder(session, holder);
@@ -171,9 +174,9 @@ final class DistributedLockTable {
         put(grant(new LockView(lock.name(), lock.totalPermits(), held, waiting, token), waiting, token));
     }
 
-    /// A session has ended: what it held goes to the next.
+    /// Releases all locks of an ended session and grants them to the next waiters.
     ///
-    /// @return whether there was anything
+    /// @return whether the session held or waited for any lock
     boolean releaseSession(long session, long token) {
         TreeSet<String> names = bySession.remove(session);
         if (names == null) {
@@ -201,7 +204,8 @@ final class DistributedLockTable {
         bySession.computeIfAbsent(session, none -> new TreeSet<>()).add(name);
     }
 
-    /// Unless the session has or wants the lock by another holder.
+    /// Removes the lock from the session's index, unless the session still uses it under another
+    /// holder name.
     private void unindexSession(long session, String name) {
         LockView lock = locks.get(name);
         boolean stillUsed =
@@ -214,9 +218,10 @@ final class DistributedLockTable {
         }
     }
 
-    /// The new value; `null`: there are too many counters, or its name is none.
+    /// Returns the new value, or `null` if the name is invalid or there are too many counters.
     ///
-    /// @param min a value below is not taken, and the one that is there is the answer
+    /// @param min if the result would be lower, the counter is left unchanged and its current value
+    ///     is returned
     @Nullable Long addToCounter(String name, long delta, long min) {
         long newValue = counter(name) + delta;
         if (newValue < min) {
@@ -234,14 +239,14 @@ final class DistributedLockTable {
         return newValue;
     }
 
-    /// Names that changed since the last call, in order.
+    /// Returns the sorted names of the locks that changed since the last call.
     List<String> takeChangedLocks() {
         List<String> names = List.copyOf(changedLocks);
         changedLocks.clear();
         return names;
     }
 
-    /// The same of counters.
+    /// Returns the sorted names of the counters that changed since the last call.
     List<String> takeChangedCounters() {
         List<String> names = List.copyOf(changedCounters);
         changedCounters.clear();
@@ -298,7 +303,7 @@ final class DistributedLockTable {
         return List.copyOf(holders);
     }
 
-    /// Before a snapshot is read: everything that was shown has changed.
+    /// Clears the table before a snapshot is loaded, and marks all previous entries as changed.
     void clear() {
         changedLocks.addAll(locks.keySet());
         changedCounters.addAll(counters.keySet());
@@ -307,7 +312,7 @@ final class DistributedLockTable {
         bySession.clear();
     }
 
-    /// Equal on every member.
+    /// Returns a digest that is equal on every replica.
     long digest() {
         long digest = 0;
         for (LockView lock : locks.values()) {

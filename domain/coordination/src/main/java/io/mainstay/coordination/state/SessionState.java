@@ -9,10 +9,11 @@ final class SessionState {
     final byte[] password;
     int timeoutMs;
 
-    /// Counts the connections that had it: an older one may change nothing any more.
+    /// The number of connections that have owned the session. Writes from an older generation are
+    /// rejected.
     int generation;
 
-    /// Paths that end with it; found again in the tree after a restore.
+    /// Paths of the session's ephemeral znodes. Rebuilt from the tree after a restore.
     final TreeSet<String> ephemerals = new TreeSet<>();
 
     SessionState(long id, byte[] password, int timeoutMs, int generation) {

@@ -21,13 +21,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/// A tree with its sessions as bytes.
+/// Encodes and decodes the snapshot of a tree and its sessions.
 ///
 /// ```
-/// zxid · count of sessions · sessions · locks and counters · filters · count of znodes · znodes, parents first, siblings by name
-/// znode: depth · name · data · access list · owner · zxids · times · versions
+/// zxid · session count · sessions · locks and counters · filters · znode count
+///      · znodes, parents first, siblings by name
+/// znode: depth · name · data · ACL · owner · zxids · times · versions
 /// ```
-/// An access list is written out where it first comes and named by its number, from 1, after that. An immutable tree can be written while others change it. Version 1 has no locks, version 2 no filters.
+/// An ACL is written in full at its first occurrence, and referenced by its 1-based index after
+/// that. The tree is immutable, so it can be written while the machine applies further commands.
+/// Version 1 has no locks; version 2 has no filters.
 final class TreeSnapshot {
 
     static final int VERSION = 3;
@@ -38,7 +41,8 @@ final class TreeSnapshot {
 
     private TreeSnapshot() {}
 
-    /// What of a state may change after this moment is written now: sessions and locks are few beside the tree.
+    /// Serializes the mutable state now and the immutable tree later. Sessions and locks are small
+    /// compared with the tree.
     static FrozenState freeze(
             ZnodeTree tree,
             Collection<SessionState> sessions,
@@ -87,7 +91,7 @@ final class TreeSnapshot {
             acls.put(node.acl(), acls.size() + 1);
             ZnodeAclCodec.write(out, node.acl().entries());
         }
-        // An owner may be negative: ten bytes then, which few have.
+        // A negative owner takes ten bytes, but few znodes have one.
         out.number(node.owner())
                 .number(node.czxid())
                 .number(node.mzxid())
@@ -102,8 +106,8 @@ final class TreeSnapshot {
         }
     }
 
-    /// @param onZnode gets every znode with its path, still without children, when the sessions
-    ///     have been read
+    /// @param onZnode receives each znode, still without children, and its path; called after the
+    ///     sessions have been read
     static ZnodeTree read(
             int version,
             ByteBuffer section,

@@ -19,7 +19,7 @@ final class ZnodeImporter {
 
     private ZnodeImporter() {}
 
-    /// Returns why the znode cannot be imported, or `null` if it was.
+    /// Imports one znode. Returns an error message, or `null` on success.
     ///
     /// @param sourceZxid the last zxid of the source
     static @Nullable String put(TreeEdit edit, ImportedZnode znode, long sourceZxid) {

@@ -10,8 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Limits of parts of the tree, kept where ZooKeeper's tools put them: `/zookeeper/quota/PATH/zookeeper_limits`, and beside it in `zookeeper_stats` what is
-/// used. Their text is `count=5,bytes=-1=;countHardLimit=10`; only hard limits refuse.
+/// Enforces subtree quotas, which are stored where ZooKeeper's tools put them: the limits in
+/// `/zookeeper/quota/PATH/zookeeper_limits`, and the usage beside them in `zookeeper_stats`. The
+/// format is `count=5,bytes=-1=;countHardLimit=10`. Only hard limits reject writes.
 final class ZnodeQuotas {
 
     static final String LIMITS = "zookeeper_limits";
@@ -22,7 +23,7 @@ final class ZnodeQuotas {
 
     private ZnodeQuotas() {}
 
-    /// The longest part of `path` that has a limit; `null`: none has.
+    /// Returns the longest prefix of `path` that has a quota, or `null` if none has.
     static @Nullable String findQuotaRoot(TreeEdit edit, String path) {
         Znode quotas = edit.find(ZnodePath.QUOTA);
         if (quotas == null || quotas.children().isEmpty() || isBelow(path, ZnodePath.SYSTEM)) {
@@ -45,7 +46,7 @@ final class ZnodeQuotas {
         return ZnodePath.QUOTA + quotaRoot + "/" + name;
     }
 
-    /// Whether a hard limit stands against that much more.
+    /// Returns whether adding these znodes and bytes would exceed a hard limit.
     static boolean exceedsHardLimit(TreeEdit edit, String quotaRoot, long nodes, long bytes) {
         Map<String, Long> limits = parseValues(edit.find(quotaPath(quotaRoot, LIMITS)));
         Map<String, Long> used = parseValues(edit.find(quotaPath(quotaRoot, STATS)));
@@ -59,7 +60,7 @@ final class ZnodeQuotas {
         return limit >= 0 && value > limit;
     }
 
-    /// Notes what came or went.
+    /// Adds the deltas, which may be negative, to the recorded usage.
     static void addUsage(TreeEdit edit, String quotaRoot, long nodes, long bytes) {
         Znode stats = edit.find(quotaPath(quotaRoot, STATS));
         if (stats != null) {
@@ -72,7 +73,7 @@ final class ZnodeQuotas {
         }
     }
 
-    /// Counts anew what is used, since somebody just made the znode for it.
+    /// Recomputes the usage if `created` is the stats znode of a quota.
     static void initUsage(TreeEdit edit, String created) {
         if (created.startsWith(ZnodePath.QUOTA + "/") && created.endsWith("/" + STATS)) {
             String quotaRoot =
@@ -95,7 +96,8 @@ final class ZnodeQuotas {
                 (COUNT + "=" + nodes + "," + BYTES + "=" + bytes).getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Pairs of name and number; what is none is passed over: anybody may have written it.
+    /// Parses `name=number` pairs. Skips malformed ones, because any client may have written the
+    /// data.
     private static Map<String, Long> parseValues(@Nullable Znode node) {
         Map<String, Long> numbers = new TreeMap<>();
         byte[] data = node == null ? null : node.data();

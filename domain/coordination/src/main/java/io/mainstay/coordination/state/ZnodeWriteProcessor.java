@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Locale;
 
-/// Checks changes of one client and makes them, in the order in which ZooKeeper checks: a request that is wrong in two ways gets the same answer.
+/// Validates and applies the changes of one client. Checks run in ZooKeeper's order, so a request
+/// with two faults gets the same error as there.
 final class ZnodeWriteProcessor {
 
     private static final int ANY_VERSION = -1;
@@ -33,7 +34,7 @@ final class ZnodeWriteProcessor {
     private final long session;
     private final List<AclIdentity> identities;
 
-    /// @param session 0: none
+    /// @param session 0 if the caller has no session
     ZnodeWriteProcessor(TreeEdit edit, long session, List<AclIdentity> identities) {
         this.edit = edit;
         this.session = session;
@@ -100,7 +101,7 @@ final class ZnodeWriteProcessor {
         return new ZnodeChangeResult.Created(path, node);
     }
 
-    /// Ten characters, with the sign of a number that has overflowed.
+    /// Pads the number to ten characters, including the minus sign after an overflow.
     private static String formatSequence(int number) {
         if (number < 0) {
             return String.format(Locale.ROOT, "%010d", number);
@@ -144,7 +145,7 @@ final class ZnodeWriteProcessor {
         return new ZnodeChangeResult.Deleted();
     }
 
-    /// Deletes a znode without children, whoever wants it.
+    /// Deletes a childless znode without checking permissions.
     static void remove(TreeEdit edit, String path, Znode node) {
         edit.delete(path);
         @Nullable String quotaRoot = ZnodeQuotas.findQuotaRoot(edit, path);
@@ -216,7 +217,7 @@ final class ZnodeWriteProcessor {
         return node.acl().allows(permission, identities) ? null : failed(CoordinationError.NO_AUTH);
     }
 
-    /// -1 means any version to a client, so no znode ever has it.
+    /// Skips -1, which clients use to mean any version.
     private static int nextVersion(int version) {
         return version + 1 == ANY_VERSION ? 0 : version + 1;
     }

@@ -1,4 +1,5 @@
-/// What applying a command does to the tree and its sessions. Pure. Start with [CoordinationMachine].
+/// The deterministic state machine that applies commands to the tree, its sessions, locks and Bloom
+/// filters. Does no I/O. Start with [CoordinationMachine].
 @NullMarked
 package io.mainstay.coordination.state;
 

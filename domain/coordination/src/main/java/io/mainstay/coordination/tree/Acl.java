@@ -1,8 +1,8 @@
 package io.mainstay.coordination.tree;
 
-/// One line of an access list.
+/// One entry of a [ZnodeAcl].
 ///
-/// @param permissions sum of [#READ] to [#ADMIN]
+/// @param permissions a bit mask of [#READ] to [#ADMIN]
 public record Acl(int permissions, AclIdentity identity) {
 
     public static final int READ = 1;

@@ -1,14 +1,14 @@
 package io.mainstay.coordination.tree;
 
-/// Somebody whom an access list can name, or who a connection proved to be.
+/// An identity that an ACL can name or a connection can authenticate as, like ZooKeeper's `Id`.
 ///
-/// @param scheme `world`, `auth`, `digest`, `ip`, `x509`, `sasl`, or `super` for who may do everything
-/// @param id as the scheme writes it, for example `user:hash`
+/// @param scheme `world`, `auth`, `digest`, `ip`, `x509`, `sasl`, or `super` for the super user
+/// @param id in the scheme's format, for example `user:hash`
 public record AclIdentity(String scheme, String id) {
 
-    /// Everybody.
+    /// Matches every client.
     public static final AclIdentity ANYONE = new AclIdentity("world", "anyone");
 
-    /// Who may do everything.
+    /// The super user, who bypasses all ACLs.
     public static final AclIdentity SUPER = new AclIdentity("super", "");
 }

@@ -2,7 +2,8 @@ package io.mainstay.coordination.tree;
 
 import org.jspecify.annotations.Nullable;
 
-/// Addresses of the scheme `ip`: `10.0.0.0/8`, `fe80::/10`, or one address. Text to numbers without the resolver: a state machine asks nobody.
+/// Parses and matches addresses of the `ip` ACL scheme: `10.0.0.0/8`, `fe80::/10`, or a single
+/// address. Never uses the resolver, because a state machine must not do I/O.
 final class IpRange {
 
     private static final int V4_GROUPS = 4;
@@ -34,7 +35,7 @@ final class IpRange {
         return bits >= 0;
     }
 
-    /// The bits that count, or -1.
+    /// Returns the prefix length in bits, or -1 if it is invalid.
     private static int prefixLength(String range, int slash, int bytes) {
         if (slash < 0) {
             return bytes * Byte.SIZE;
@@ -93,7 +94,7 @@ final class IpRange {
         return true;
     }
 
-    /// A number of 1 to `maxDigits` digits, or -1.
+    /// Parses a number of 1 to `maxDigits` digits. Returns -1 if it is invalid.
     private static int parseNumber(String digits, int radix, int maxDigits) {
         if (digits.isEmpty() || digits.length() > maxDigits) {
             return -1;

@@ -5,10 +5,11 @@ import io.mainstay.common.Check;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Makes a tree of znodes that come as [ZnodeTree#walk] hands them over. Each list of children is made once, when it is complete.
+/// Builds a tree from znodes in the order of [ZnodeTree#walk]. Each list of children is built once,
+/// when it is complete.
 public final class TreeBuilder {
 
-    /// A znode whose children are still coming.
+    /// A znode whose children are still being added.
     private static final class OpenZnode {
         private final int pathLength;
         private final Znode node;
@@ -25,7 +26,7 @@ public final class TreeBuilder {
         }
     }
 
-    /// From the root to the znode that came last.
+    /// The znodes from the root to the last one added.
     private final List<OpenZnode> stack = new ArrayList<>();
 
     /// Path of the last znode, empty for the root. A path for each ancestor would take memory
@@ -36,11 +37,13 @@ public final class TreeBuilder {
     private long dataBytes;
     private long digest;
 
-    /// Returns its path.
+    /// Adds a znode and returns its path.
     ///
-    /// @param depth 0 for the root, which comes first; its parent is the last znode that came with one less
-    /// @param node without children
-    /// @throws io.mainstay.common.BrokenAssumption if it has no parent, or its name is not behind that of the sibling before it
+    /// @param depth 0 for the root, which must be first; the parent is the last znode added at
+    ///     `depth - 1`
+    /// @param node a znode without children
+    /// @throws io.mainstay.common.BrokenAssumption if the znode has no parent, or its name does not
+    ///     sort after that of its previous sibling
     public String add(int depth, Znode node) {
         Check.that(
                 depth == 0 ? count == 0 : depth > 0 && depth <= stack.size(),
@@ -73,9 +76,9 @@ public final class TreeBuilder {
         }
     }
 
-    /// Of all that were added, the root at least.
+    /// Builds the tree from the added znodes, which must include the root.
     ///
-    /// @param zxid number of its last change
+    /// @param zxid the zxid of the tree's last change
     public ZnodeTree build(long zxid) {
         Check.that(count > 0, "The tree has no root");
         completeFrom(1);

@@ -1,8 +1,8 @@
 package io.mainstay.coordination.tree;
 
-/// One change that watches tell of.
+/// One change that can trigger watches.
 ///
-/// @param node as it is after the change, or was before it was deleted
+/// @param node the znode after the change, or before its deletion
 public record TreeChange(Kind kind, String path, Znode node, long zxid) {
 
     public enum Kind {

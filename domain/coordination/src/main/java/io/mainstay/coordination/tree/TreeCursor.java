@@ -94,7 +94,7 @@ public final class TreeCursor {
         return path.isEmpty() ? ZnodePath.ROOT : path.toString();
     }
 
-    /// Its distance from the top.
+    /// Returns the depth of that znode below the starting znode.
     public int depth() {
         return depth;
     }

@@ -6,8 +6,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/// Finds changes that lead from one tree to a later one that was not made from it: a snapshot took its place, and nobody knows any more what happened in between.
-/// What came and went meanwhile is not among them.
+/// Computes the changes between a tree and a later one that a snapshot replaced it with, when the
+/// actual changes are unknown. Znodes that were created and deleted in between are not reported.
 final class TreeDifference {
 
     private final List<TreeChange> changes = new ArrayList<>();
@@ -19,7 +19,8 @@ final class TreeDifference {
 
     private TreeDifference() {}
 
-    /// In the order in which they happened, as far as znodes tell. Looks at every znode.
+    /// Returns the changes in zxid order, as far as the znodes' stats reveal it. Visits every
+    /// znode.
     static List<TreeChange> between(ZnodeTree before, ZnodeTree now) {
         TreeDifference difference = new TreeDifference();
         difference.pending.push(new Pair(ZnodePath.ROOT, before.root(), now.root()));
@@ -55,8 +56,8 @@ final class TreeDifference {
                             if (old == null) {
                                 addCreations(at, child);
                             } else if (old.children().isEmpty() && child.children().isEmpty()) {
-                                // Goes no deeper, and keeps the leaves of a wide tree off the
-                                // stack.
+                                // This call does not recurse further, and keeps the leaves of a
+                                // wide tree off the stack.
                                 compare(at, old, child);
                             } else {
                                 pending.push(new Pair(at, old, child));

@@ -9,9 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/// Changes to a tree that become one new tree; who drops the edit has changed nothing. All have the same zxid and time.
+/// Collects changes that together produce one new tree. Discarding the edit rolls them back. All
+/// changes have the same zxid and time.
 ///
-/// The caller has checked that a change is allowed; here a wrong one is a broken assumption.
+/// The caller must validate each change first; an invalid one is a broken invariant here.
 public final class TreeEdit {
 
     private final long zxid;
@@ -22,7 +23,7 @@ public final class TreeEdit {
     private long dataBytes;
     private long digest;
 
-    /// @param zxid of the changes, above that of the tree
+    /// @param zxid the zxid of the changes, greater than that of `base`
     public TreeEdit(ZnodeTree base, long zxid, long timeMs) {
         this.zxid = zxid;
         this.timeMs = timeMs;
@@ -36,7 +37,7 @@ public final class TreeEdit {
         return ZnodeTree.find(root, path);
     }
 
-    /// See [ZnodeTree#walk]; what changes meanwhile is not seen.
+    /// See [ZnodeTree#walk]. Changes made during the walk are not visited.
     public void walk(String path, BiConsumer<String, Znode> action) {
         tree().walk(path, action);
     }
@@ -58,8 +59,8 @@ public final class TreeEdit {
         return node;
     }
 
-    /// Stores a znode with the stat that it has, and leaves its parent's stat alone. If one exists at
-    /// that path, it is replaced and its children stay.
+    /// Stores a znode with the stat that it has, and leaves its parent's stat alone. If one exists
+    /// at that path, it is replaced and its children stay.
     public void put(String path, Znode node) {
         Znode before = find(path);
         dataBytes += node.dataLength() - (before == null ? 0 : before.dataLength());
@@ -104,7 +105,7 @@ public final class TreeEdit {
         return node;
     }
 
-    /// What the tree itself notes in a znode; nobody is told.
+    /// Sets data that the server maintains, such as quota usage. Triggers no watches.
     public void setInternalData(String path, byte[] data) {
         Znode before = requireZnode(path);
         Znode node = before.withInternalData(data);
@@ -135,7 +136,7 @@ public final class TreeEdit {
         return changed;
     }
 
-    /// What changed, in order; of data that a client may watch.
+    /// Returns the changes that can trigger watches, in order.
     public List<TreeChange> changes() {
         return changes;
     }

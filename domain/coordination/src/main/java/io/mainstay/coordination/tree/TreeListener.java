@@ -2,16 +2,17 @@ package io.mainstay.coordination.tree;
 
 import java.util.List;
 
-/// Shows a new tree to the world.
+/// Receives each new tree that the state machine publishes.
 @FunctionalInterface
 public interface TreeListener {
 
     /// Called on the apply thread of the raft group.
     ///
-    /// @param changes that led to it from the one before, in order
+    /// @param changes the changes since the previous tree, in order
     void onChanged(ZnodeTree tree, List<TreeChange> changes);
 
-    /// The same after a snapshot took the place of the tree: what led to it is not known.
+    /// Called instead of [#onChanged] after a snapshot replaced the tree, when the changes are
+    /// unknown.
     default void onReplaced(ZnodeTree tree) {
         onChanged(tree, List.of());
     }

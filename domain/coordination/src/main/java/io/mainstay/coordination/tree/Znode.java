@@ -5,24 +5,26 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// One node of the tree with its children. Immutable.
+/// An immutable znode with its children.
 ///
-/// A tree may have millions of them, and most were made once and never changed. So name and data lie in one array, and what only some znodes have in an object of
-/// its own.
+/// A tree may have millions of znodes, and most never change after creation. To save memory, the
+/// name and the data share one array, and stat fields that only some znodes need are in a separate
+/// object.
 ///
-/// `createdChildren` counts every child that was ever made here: it numbers sequential children and never goes back. ZooKeeper's `cversion` follows from it.
+/// `createdChildren` counts every child ever created under this znode. It numbers sequential
+/// children and never decreases. ZooKeeper's `cversion` is derived from it.
 public final class Znode {
 
-    /// The owner of a container: a znode that goes when its last child has gone.
+    /// The owner value of a container, a znode that is deleted after its last child.
     public static final long CONTAINER = Long.MIN_VALUE;
 
-    /// The longest time to live: 2^40 - 1 ms, some 34 years.
+    /// The max TTL: 2^40 - 1 ms, about 34 years.
     public static final long MAX_TTL_MS = (1L << 40) - 1;
 
-    /// Behind the length of the name: each of its characters takes two bytes.
+    /// Flag in `nameAndFlags`: each character of the name takes two bytes.
     private static final int WIDE = 1;
 
-    /// Behind the length of the name: the data is `null`.
+    /// Flag in `nameAndFlags`: the data is `null`.
     private static final int NO_DATA = 2;
 
     private static final int FLAG_BITS = 2;
@@ -30,7 +32,7 @@ public final class Znode {
     /// The name's characters, then the data.
     private final byte[] content;
 
-    /// The bytes of the name with the flags behind them.
+    /// The name's length in bytes, with the flags in the low bits.
     private final int nameAndFlags;
 
     private final ZnodeAcl acl;
@@ -38,12 +40,13 @@ public final class Znode {
     private final long czxid;
     private final long ctimeMs;
 
-    /// Null: as it was made, without children and owner.
+    /// Null if the znode is unchanged since its creation and has no children or owner.
     private final @Nullable ExtendedStat stat;
 
-    /// What happened to a znode since it was made, and who owns it.
+    /// The owner and the stat fields that change after creation.
     ///
-    /// @param owner 0: lives until it is deleted; positive: the session whose end it ends with; [#CONTAINER]; otherwise minus its time to live in ms
+    /// @param owner 0 for a persistent znode; the session id (positive) for an ephemeral one;
+    ///     [#CONTAINER]; otherwise the negated TTL in ms
     private record ExtendedStat(
             long mzxid,
             long pzxid,
@@ -81,7 +84,7 @@ public final class Znode {
         return of(name, data, acl, zxid, timeMs, new ExtendedStat(zxid, zxid, timeMs, owner, 0, 0, 0));
     }
 
-    /// A znode as a snapshot has it, still without children.
+    /// A znode read from a snapshot, still without children.
     public static Znode restored(
             String name,
             byte @Nullable [] data,
@@ -144,10 +147,10 @@ public final class Znode {
         return joined;
     }
 
-    /// When a znode changed.
+    /// The zxids and times of a znode's stat.
     public record Stamps(long czxid, long mzxid, long pzxid, long ctimeMs, long mtimeMs) {}
 
-    /// How often.
+    /// The version counters of a znode's stat.
     public record Versions(int data, int acl, int createdChildren) {}
 
     private Znode with(ZnodeAcl newAcl, ZnodeChildren newChildren, @Nullable ExtendedStat newStat) {
@@ -158,12 +161,12 @@ public final class Znode {
         return with(acl, updated, stat);
     }
 
-    /// With one more child, made at `zxid`.
+    /// Returns a copy with a child added at `zxid`.
     Znode withChildCreated(Znode child, long zxid) {
         return with(acl, children.with(child), statAfterChildChange(zxid, createdChildren() + 1));
     }
 
-    /// Without a child, deleted at `zxid`.
+    /// Returns a copy with a child deleted at `zxid`.
     Znode withChildDeleted(String child, long zxid) {
         return with(acl, children.without(child), statAfterChildChange(zxid, createdChildren()));
     }
@@ -192,7 +195,8 @@ public final class Znode {
                         createdChildren()));
     }
 
-    /// Other data, and nothing else changed: what the tree itself notes in it.
+    /// Returns a copy with new data and unchanged versions and timestamps, for data that the server
+    /// maintains.
     Znode withInternalData(byte[] internalData) {
         return withData(internalData, version(), mzxid(), mtimeMs());
     }
@@ -215,7 +219,7 @@ public final class Znode {
         return nameAndFlags >>> FLAG_BITS;
     }
 
-    /// The last part of its path; empty for the root.
+    /// Returns the last segment of the path; empty for the root.
     public String name() {
         return new String(
                 content,
@@ -226,7 +230,7 @@ public final class Znode {
                         : StandardCharsets.UTF_16BE);
     }
 
-    /// Compares the name with that between `from` and `to`, as strings are compared.
+    /// Compares the name with the substring of `path` between `from` and `to`, in string order.
     int compareName(String path, int from, int to) {
         boolean wide = (nameAndFlags & WIDE) != 0;
         int length = wide ? nameBytes() >> 1 : nameBytes();
@@ -244,31 +248,31 @@ public final class Znode {
         return length - (to - from);
     }
 
-    /// Takes the data where it lies: it is not to be changed.
+    /// Reads the data in place. It must not modify the array.
     @FunctionalInterface
     public interface DataReader<T> {
 
-        /// @param from index of the first byte
-        /// @param length bytes
+        /// @param from the index of the first byte
+        /// @param length the number of bytes
         T read(byte[] bytes, int from, int length);
     }
 
-    /// The data without a copy of it. See [#hasData].
+    /// Reads the data without copying it. See [#hasData].
     public <T> T readData(DataReader<T> reader) {
         return reader.read(content, nameBytes(), dataLength());
     }
 
-    /// False: a client wrote `null` as its data.
+    /// Returns false if a client set the data to `null`.
     public boolean hasData() {
         return (nameAndFlags & NO_DATA) == 0;
     }
 
-    /// A copy; `null` is what a client wrote as such.
+    /// Returns a copy of the data, or `null` if a client set it to `null`.
     public byte @Nullable [] data() {
         return hasData() ? Arrays.copyOfRange(content, nameBytes(), content.length) : null;
     }
 
-    /// Bytes.
+    /// Returns the size of the data in bytes.
     public int dataLength() {
         return content.length - nameBytes();
     }
@@ -281,17 +285,17 @@ public final class Znode {
         return children;
     }
 
-    /// zxid of its creation.
+    /// The zxid of the znode's creation.
     public long czxid() {
         return czxid;
     }
 
-    /// zxid of the last change of its data.
+    /// The zxid of the last data change.
     public long mzxid() {
         return stat == null ? czxid : stat.mzxid;
     }
 
-    /// zxid of the last child that came or went.
+    /// The zxid of the last creation or deletion of a child.
     public long pzxid() {
         return stat == null ? czxid : stat.pzxid;
     }
@@ -304,12 +308,12 @@ public final class Znode {
         return stat == null ? ctimeMs : stat.mtimeMs;
     }
 
-    /// How often its data changed.
+    /// The number of data changes.
     public int version() {
         return stat == null ? 0 : stat.version;
     }
 
-    /// How often its access list changed.
+    /// The number of ACL changes.
     public int aclVersion() {
         return stat == null ? 0 : stat.aclVersion;
     }
@@ -318,17 +322,17 @@ public final class Znode {
         return stat == null ? 0 : stat.createdChildren;
     }
 
-    /// Children that came and went, as ZooKeeper counts them.
+    /// The number of child creations and deletions: ZooKeeper's `cversion`.
     public int childVersion() {
         return 2 * createdChildren() - children.size();
     }
 
-    /// The owner as snapshots keep it, see [#restored].
+    /// The encoded owner as stored in snapshots, see [ExtendedStat].
     public long owner() {
         return stat == null ? 0 : stat.owner;
     }
 
-    /// The session whose end it ends with, or 0.
+    /// The owning session of an ephemeral znode, otherwise 0.
     public long session() {
         return Math.max(0, owner());
     }
@@ -337,7 +341,7 @@ public final class Znode {
         return owner() == CONTAINER;
     }
 
-    /// Time to live in ms without change and children; 0: for ever.
+    /// The TTL in ms, after which an unmodified, childless znode is deleted; 0 if it has none.
     public long ttlMs() {
         long owner = owner();
         return owner < 0 && owner != CONTAINER ? -owner : 0;

@@ -2,10 +2,11 @@ package io.mainstay.coordination.tree;
 
 import java.util.List;
 
-/// Who may do what with a znode. Immutable and compared by content, so that znodes can share one.
+/// The access control list (ACL) of a znode. Immutable and compared by content, so that znodes can
+/// share an instance.
 public record ZnodeAcl(List<Acl> entries) {
 
-    /// Everybody may do everything; what most znodes have.
+    /// Grants all permissions to all clients. Most znodes have this ACL.
     public static final ZnodeAcl OPEN =
             new ZnodeAcl(List.of(new Acl(Acl.ALL, AclIdentity.ANYONE)));
 
@@ -13,10 +14,10 @@ public record ZnodeAcl(List<Acl> entries) {
         entries = List.copyOf(entries);
     }
 
-    /// Whether one of `identities` may do all of what `permission` names.
+    /// Returns whether the ACL grants `permission` to one of the identities.
     ///
-    /// @param identities what a connection proved to be
-    /// @param permission one of [Acl]'s
+    /// @param identities the authenticated identities of a connection
+    /// @param permission a permission of [Acl]; if several bits are set, any one of them suffices
     public boolean allows(int permission, List<AclIdentity> identities) {
         if (this == OPEN || entries.isEmpty() || identities.contains(AclIdentity.SUPER)) {
             return true;

@@ -6,7 +6,7 @@ import io.mainstay.common.FieldWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Bytes of access lists and identities in commands and snapshots.
+/// Encodes ACLs and identities in commands and snapshots.
 public final class ZnodeAclCodec {
 
     private ZnodeAclCodec() {}

@@ -7,17 +7,19 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Turns the access list that a client sent into the one that a znode gets.
+/// Validates the ACL that a client sent and converts it into the ACL that is stored.
 public final class ZnodeAclResolver {
 
-    /// Schemes by which a client proves who it is; `ip` says where it is and cannot stand for it.
+    /// The schemes that authenticate a client. `ip` only gives its location, so `auth` does not
+    /// expand to it.
     private static final Set<String> AUTHENTICATED_SCHEMES = Set.of("digest", "x509", "sasl");
 
     private ZnodeAclResolver() {}
 
-    /// The list without doubles, with `auth` replaced by what the client proved to be; `null` if it is none.
+    /// Removes duplicates and replaces `auth` with the client's authenticated identities. Returns
+    /// `null` if the ACL is invalid.
     ///
-    /// @param who what the connection proved to be
+    /// @param who the authenticated identities of the connection
     public static @Nullable ZnodeAcl resolve(List<Acl> requested, List<AclIdentity> who) {
         if (requested.size() == 1
                 && requested.getFirst().permissions() == Acl.ALL

@@ -6,19 +6,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The children of a znode in the order of their names: an immutable B-tree. A change copies one
-/// array of at most [#MAX_WIDTH] references for each level; the rest is shared. A short list is one
-/// array.
+/// The children of a znode, sorted by name, as an immutable B-tree. A change copies one array of at
+/// most [#MAX_WIDTH] references per level and shares the rest. A short list is a single array.
 public abstract sealed class ZnodeChildren {
 
-    /// References in one array.
+    /// Max number of references in one array.
     static final int MAX_WIDTH = 64;
 
     public static final ZnodeChildren NONE = new Leaf(new Znode[0]);
 
     private ZnodeChildren() {}
 
-    /// @param nodes at least one, in the order of their names
+    /// @param nodes at least one, sorted by name
     static ZnodeChildren ofSorted(List<Znode> nodes) {
         Znode[] all = nodes.toArray(Znode[]::new);
         ZnodeChildren[] level = new ZnodeChildren[Math.ceilDiv(all.length, MAX_WIDTH)];
@@ -51,16 +50,17 @@ public abstract sealed class ZnodeChildren {
         return find(name, 0, name.length());
     }
 
-    /// The child whose name is `path` between `from` and `to`.
+    /// Returns the child whose name is the substring of `path` between `from` and `to`.
     abstract @Nullable Znode find(String path, int from, int to);
 
-    /// In the order of names.
+    /// Visits the children in name order.
     public abstract void forEach(Consumer<? super Znode> action);
 
-    /// Hands over at most `max` children whose names come after `name`, in order; returns how many.
+    /// Visits, in order, at most `max` children whose names sort after `name`. Returns how many it
+    /// visited.
     public abstract int forEachAfter(String name, int max, Consumer<? super Znode> action);
 
-    /// With `child` in the place of one of the same name, if there is one.
+    /// Returns a copy with `child` added, replacing any child of the same name.
     ZnodeChildren with(Znode child) {
         ZnodeChildren[] parts = put(child.name(), child);
         return parts.length == 1 ? parts[0] : branch(parts);
@@ -74,7 +74,7 @@ public abstract sealed class ZnodeChildren {
         return sum;
     }
 
-    /// Without the child of that name.
+    /// Returns a copy without the named child.
     ZnodeChildren without(String name) {
         @Nullable ZnodeChildren rest = remove(name);
         while (rest instanceof Branch branch && branch.parts.length == 1) {
@@ -83,19 +83,20 @@ public abstract sealed class ZnodeChildren {
         return rest == null ? NONE : rest;
     }
 
-    /// One part, or two where one would be too long.
+    /// Returns the updated subtree, or two subtrees if it had to be split.
     abstract ZnodeChildren[] put(String name, Znode child);
 
-    /// What is left, of the same height; `null`: nothing.
+    /// Returns the remaining subtree with the same height, or `null` if it is empty.
     abstract @Nullable ZnodeChildren remove(String name);
 
-    /// A name behind all that are before it and not behind any in it.
+    /// Returns a separator key: greater than all names in earlier subtrees, and not greater than
+    /// any name in this one.
     abstract String firstKey();
 
-    /// References in its array.
+    /// Returns the number of references in this B-tree node's array.
     abstract int width();
 
-    /// One array with what both have: they are neighbours of the same height.
+    /// Merges this B-tree node with its next sibling, which has the same height.
     abstract ZnodeChildren merge(ZnodeChildren next);
 
     private static int compare(String name, String path, int from, int to) {
@@ -122,7 +123,8 @@ public abstract sealed class ZnodeChildren {
         return all;
     }
 
-    /// Where a full array of which `at` was the place of the newcomer is cut: names that only grow fill arrays to the end.
+    /// Returns where to split a full array after an insert at `at`. An append splits at the end, so
+    /// that increasing names fill the arrays completely.
     private static int splitPoint(int length, int at) {
         return at == length - 1 ? length - 1 : length / 2;
     }
@@ -134,7 +136,7 @@ public abstract sealed class ZnodeChildren {
             this.nodes = nodes;
         }
 
-        /// Its index, or -1 - the one it would have.
+        /// Returns the index of the name, or -1 minus its insertion point.
         private int index(String path, int from, int to) {
             int low = 0;
             int high = nodes.length - 1;
@@ -236,7 +238,7 @@ public abstract sealed class ZnodeChildren {
     private static final class Branch extends ZnodeChildren {
         private final ZnodeChildren[] parts;
 
-        /// What [#firstKey] says of each part, or said when it came.
+        /// The [#firstKey] of each part, now or when the part was added.
         private final String[] firstKeys;
 
         private final int size;
@@ -247,7 +249,7 @@ public abstract sealed class ZnodeChildren {
             this.size = size;
         }
 
-        /// The part that has the name, if any has.
+        /// Returns the index of the only part that can contain the name.
         private int index(String path, int from, int to) {
             int low = 1;
             int high = parts.length - 1;

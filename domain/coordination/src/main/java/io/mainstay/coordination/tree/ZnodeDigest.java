@@ -2,7 +2,8 @@ package io.mainstay.coordination.tree;
 
 import java.util.zip.CRC32C;
 
-/// A number for a znode at its path, its children apart. The sum over all znodes tells two trees apart, and a change needs no look at the others.
+/// Hashes a znode and its path, excluding its children. The sum over all znodes is the tree's
+/// digest, which can therefore be updated incrementally.
 final class ZnodeDigest {
 
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;

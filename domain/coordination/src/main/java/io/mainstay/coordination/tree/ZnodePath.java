@@ -1,11 +1,11 @@
 package io.mainstay.coordination.tree;
 
-/// Rules of paths, as ZooKeeper's clients have them.
+/// Validates and splits znode paths by ZooKeeper's rules.
 public final class ZnodePath {
 
     public static final String ROOT = "/";
 
-    /// What the tree itself keeps; it cannot be deleted.
+    /// The subtree that the server maintains. This znode cannot be deleted.
     public static final String SYSTEM = "/zookeeper";
 
     public static final String CONFIG = "/zookeeper/config";
@@ -13,7 +13,8 @@ public final class ZnodePath {
 
     private ZnodePath() {}
 
-    /// Whether a path is one: from the root, without empty or relative parts and without characters that no client takes.
+    /// Returns whether the path is absolute and has no empty or relative segments and no characters
+    /// that clients reject.
     public static boolean isValid(String path) {
         if (path.isEmpty() || path.charAt(0) != '/') {
             return false;
@@ -51,7 +52,8 @@ public final class ZnodePath {
         return true;
     }
 
-    /// Whether a client may ask to delete it: it has a parent, and the tree does not need it.
+    /// Returns whether a client may request the deletion: the znode has a parent and is not a
+    /// system znode.
     public static boolean isDeletable(String path) {
         return path.indexOf('/') >= 0
                 && path.indexOf('\0') < 0
@@ -61,15 +63,15 @@ public final class ZnodePath {
                 && !path.equals(QUOTA);
     }
 
-    /// The path of the parent; of `/a` the root.
+    /// Returns the parent's path, which is the root for `/a`.
     ///
-    /// @param path a good one that is not the root
+    /// @param path a valid path other than the root
     public static String parent(String path) {
         int slash = path.lastIndexOf('/');
         return slash <= 0 ? ROOT : path.substring(0, slash);
     }
 
-    /// The last part.
+    /// Returns the last segment.
     public static String name(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }

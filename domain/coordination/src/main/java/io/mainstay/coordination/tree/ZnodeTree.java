@@ -5,15 +5,16 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/// All znodes at one moment.
+/// An immutable version of the whole znode tree.
 ///
-/// @param zxid number of the last change
-/// @param count znodes, the root included
-/// @param dataBytes of all of them
-/// @param digest a sum over all znodes, equal on every member
+/// @param zxid the zxid of the last change
+/// @param count the number of znodes, including the root
+/// @param dataBytes the total size of the znodes' data
+/// @param digest the sum of the znodes' hashes, equal on every replica
 public record ZnodeTree(Znode root, long zxid, long count, long dataBytes, long digest) {
 
-    /// The tree that a new cluster begins with: the root and what the tree itself keeps. Nobody made that, so it takes no numbers from sequential children.
+    /// Returns the initial tree of a new cluster: the root and the system znodes. They do not count
+    /// as created children, so they use up no sequence numbers.
     public static ZnodeTree empty() {
         TreeBuilder tree = new TreeBuilder();
         tree.add(0, systemZnode(ZnodePath.ROOT));
@@ -27,7 +28,8 @@ public record ZnodeTree(Znode root, long zxid, long count, long dataBytes, long 
         return Znode.created(ZnodePath.name(path), new byte[0], ZnodeAcl.OPEN, 0, 0, 0);
     }
 
-    /// The znode with exactly that path; none if the path is no good.
+    /// Returns the znode at exactly this path, or `null` if it does not exist or the path is
+    /// invalid.
     public @Nullable Znode find(String path) {
         return find(root, path);
     }
@@ -46,12 +48,13 @@ public record ZnodeTree(Znode root, long zxid, long count, long dataBytes, long 
         return at;
     }
 
-    /// Changes that lead here from an earlier tree which this one was not made from. Looks at every znode of both.
+    /// Computes the changes from an earlier tree that this one was not derived from. Visits every
+    /// znode of both.
     public List<TreeChange> changesSince(ZnodeTree before) {
         return TreeDifference.between(before, this);
     }
 
-    /// Hands over `path`, its znode and all below it, parents before their children and these in the order of names.
+    /// Visits the znode at `path` and its descendants: parents before children, siblings by name.
     public void walk(String path, BiConsumer<String, Znode> action) {
         Znode from = find(path);
         if (from == null) {

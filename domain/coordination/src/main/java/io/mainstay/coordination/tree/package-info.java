@@ -1,5 +1,6 @@
-/// The tree as an immutable value: a change makes a new tree that shares all but the way from the root to what changed. So readers and snapshots never wait for
-/// writers, and several changes become visible at once. Start with [ZnodeTree].
+/// The znode tree as a persistent (immutable) data structure. A change copies the path from the
+/// root to the changed znode and shares the rest. Readers and snapshots therefore never wait for
+/// writers, and several changes become visible atomically. Start with [ZnodeTree].
 @NullMarked
 package io.mainstay.coordination.tree;
 

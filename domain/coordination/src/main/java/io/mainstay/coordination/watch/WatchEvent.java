@@ -2,11 +2,11 @@ package io.mainstay.coordination.watch;
 
 import io.mainstay.coordination.tree.ZnodeAcl;
 
-/// What a watcher is told. One object for all who are told of a change, so that it can be encoded
-/// once.
+/// A notification for watchers. All watchers of a change share one instance, so that it can be
+/// encoded once.
 ///
-/// @param zxid of the change; -1: found when a client came back
-/// @param acl who may read the znode: others are not told
+/// @param zxid the zxid of the change, or -1 for a missed change that was detected on reconnect
+/// @param acl the znode's ACL; clients without read permission are not notified
 public record WatchEvent(Kind kind, String path, long zxid, ZnodeAcl acl) {
 
     public enum Kind {

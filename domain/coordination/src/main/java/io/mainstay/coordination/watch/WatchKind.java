@@ -1,14 +1,15 @@
 package io.mainstay.coordination.watch;
 
-/// What a watch waits for.
+/// The type of a watch.
 public enum WatchKind {
-    /// The znode comes, goes or gets other data; told once.
+    /// Fires once, when the znode is created or deleted or its data changes.
     DATA(1),
-    /// A child comes or goes, or the znode goes; told once.
+    /// Fires once, when a child is created or deleted or the znode is deleted.
     CHILDREN(2),
-    /// All of that, each time.
+    /// Fires on every event of the two types above, and stays set.
     PERSISTENT(4),
-    /// The znode or any below it comes, goes or gets other data, each time.
+    /// Fires whenever the znode or a descendant is created or deleted or its data changes, and
+    /// stays set.
     RECURSIVE(8);
 
     final int bit;

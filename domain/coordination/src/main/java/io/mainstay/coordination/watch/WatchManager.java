@@ -17,10 +17,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// The tree that readers see, and who is told when it changes.
+/// Publishes the tree that readers see, and fires the watches when it changes.
 ///
-/// A plain read takes the tree by one reference and no lock. Who reads and watches holds a lock for that moment, as does the thread that shows a change: so a watch is
-/// set on just the tree that was read, and tells of every change after it. Watchers hear of a change before the tree that has it is shown.
+/// A plain read loads one reference and takes no lock. A read that sets a watch briefly holds the
+/// same lock as the publishing thread. The watch is therefore set on exactly the tree that was
+/// read, and fires for any later change. Watchers receive an event before the tree that contains
+/// the change is published.
 ///
 /// Thread-safe.
 public final class WatchManager implements TreeListener {
@@ -32,25 +34,27 @@ public final class WatchManager implements TreeListener {
 
     private volatile ZnodeTree tree = ZnodeTree.empty();
 
-    /// Of a change that a client has heard of, perhaps before it was shown.
+    /// The highest zxid that a client was notified of. The change may not be published yet.
     private final AtomicLong notifiedZxid = new AtomicLong();
 
-    /// The tree of this moment. It has every change that a client [has heard of][#notifiedZxid].
+    /// Returns the current tree. It contains every change that a client [was notified
+    /// of][#markNotified].
     public ZnodeTree tree() {
         long minZxid = notifiedZxid.get();
         ZnodeTree current = tree;
         if (current.zxid() >= minZxid) {
             return current;
         }
-        // Whoever tells of a change shows it before it leaves.
+        // The thread that fires the watches publishes the tree before it releases the lock.
         synchronized (lock) {
             return tree;
         }
     }
 
-    /// A client is about to be told of a change: from now on nobody reads what was before it. Does not wait until all watchers have their notes.
+    /// Records that a client is about to be notified of a change, so that no later read returns an
+    /// older tree. Does not wait until all watchers have received the event.
     ///
-    /// @param zxid of a [WatchEvent]
+    /// @param zxid the zxid of a [WatchEvent]
     public void markNotified(long zxid) {
         if (zxid > notifiedZxid.get()) {
             notifiedZxid.accumulateAndGet(zxid, Math::max);
@@ -69,10 +73,11 @@ public final class WatchManager implements TreeListener {
         }
     }
 
-    /// Who watches is told of what is different: a member that was behind, or failed, gets a snapshot while its clients stay.
+    /// Fires the watches for the differences between the two trees. A lagging or failed replica
+    /// installs a snapshot while its clients stay connected.
     @Override
     public void onReplaced(ZnodeTree current) {
-        // Outside of the lock as a rule, since it takes long; this thread alone shows trees.
+        // The diff is slow, so it normally runs outside the lock. Only this thread publishes trees.
         @Nullable List<TreeChange> changes = pathCount() > 0 ? current.changesSince(tree) : null;
         synchronized (lock) {
             if (changes == null) {
@@ -105,7 +110,7 @@ public final class WatchManager implements TreeListener {
     private void fireChildWatches(ZnodeTree current, String path, long zxid) {
         String parent = ZnodePath.parent(path);
         Znode node = table.count(parent) == 0 ? null : current.find(parent);
-        // A parent that went as well was told of that.
+        // If the parent was deleted too, its watchers get that event instead.
         if (node != null) {
             WatchEvent event =
                     new WatchEvent(WatchEvent.Kind.CHILDREN_CHANGED, parent, zxid, node.acl());
@@ -118,9 +123,10 @@ public final class WatchManager implements TreeListener {
         }
     }
 
-    /// Who watches the data of the path, and recursive watches above it; each of them once.
+    /// Fires the data watches on the path and the recursive watches on its ancestors. Each watcher
+    /// is notified once.
     ///
-    /// @param extraKinds kinds that are told as well, and are over then
+    /// @param extraKinds further one-shot kinds to fire
     private void fireDataWatches(WatchEvent event, int extraKinds) {
         int oneShotKinds = WatchKind.DATA.bit | extraKinds;
         int matchingKinds = oneShotKinds | WatchKind.PERSISTENT.bit | WatchKind.RECURSIVE.bit;
@@ -142,20 +148,20 @@ public final class WatchManager implements TreeListener {
         }
     }
 
-    /// Reads a znode and watches its data if it is there.
+    /// Reads a znode and sets a data watch if it exists.
     ///
-    /// @param canRead whether the reader may see the znode: otherwise nothing is watched
-    /// @return the tree that the watch begins at
+    /// @param canRead checks the reader's permission; no watch is set without it
+    /// @return the tree on which the watch was set
     public ZnodeTree readData(String path, ZnodeWatcher watcher, Predicate<Znode> canRead) {
         return read(path, watcher, WatchKind.DATA, false, canRead);
     }
 
-    /// Watches whether a znode comes, goes or gets other data.
+    /// Sets a data watch, even if the znode does not exist.
     public ZnodeTree exists(String path, ZnodeWatcher watcher, Predicate<Znode> canRead) {
         return read(path, watcher, WatchKind.DATA, true, canRead);
     }
 
-    /// Reads the children of a znode and watches them if it is there.
+    /// Reads a znode's children and sets a child watch if the znode exists.
     public ZnodeTree readChildren(String path, ZnodeWatcher watcher, Predicate<Znode> canRead) {
         return read(path, watcher, WatchKind.CHILDREN, false, canRead);
     }
@@ -175,7 +181,7 @@ public final class WatchManager implements TreeListener {
     /// Adds a watch that stays until it is removed.
     ///
     /// @param kind [WatchKind#PERSISTENT] or [WatchKind#RECURSIVE]
-    /// @return the tree that the watch begins at
+    /// @return the tree on which the watch was set
     public ZnodeTree add(String path, WatchKind kind, ZnodeWatcher watcher) {
         synchronized (lock) {
             table.add(path, watcher, kind);
@@ -183,11 +189,11 @@ public final class WatchManager implements TreeListener {
         }
     }
 
-    /// What a client that comes back wants to be told of, in its own words.
+    /// The watches that a reconnecting client sends in its `SetWatches` request.
     ///
-    /// @param lastSeenZxid the last zxid that the client knows
-    /// @param data znodes that were there
-    /// @param exists znodes that were absent
+    /// @param lastSeenZxid the last zxid that the client has seen
+    /// @param data watched znodes that existed
+    /// @param exists watched znodes that did not exist
     public record ResumedWatches(
             long lastSeenZxid,
             List<String> data,
@@ -196,7 +202,8 @@ public final class WatchManager implements TreeListener {
             List<String> persistent,
             List<String> recursive) {}
 
-    /// Sets the watches of a client that comes back. What changed since is told at once, with zxid -1, before this returns.
+    /// Restores the watches of a reconnecting client. Changes that it missed fire with zxid -1
+    /// before this returns.
     public ZnodeTree restoreWatches(ResumedWatches resumed, ZnodeWatcher watcher) {
         synchronized (lock) {
             ZnodeTree current = tree;
@@ -234,19 +241,20 @@ public final class WatchManager implements TreeListener {
         }
     }
 
-    /// As ZooKeeper, it tells this whoever may read the znode: the client could watch it before.
+    /// Notifies without an ACL check, as ZooKeeper does: the client was allowed to set the watch
+    /// earlier.
     private static void notifyMissed(WatchEvent.Kind kind, String path, ZnodeWatcher watcher) {
         watcher.onEvent(new WatchEvent(kind, path, -1, ZnodeAcl.OPEN));
     }
 
-    /// Whether the watcher has a watch of one of these kinds there.
+    /// Returns whether the watcher has a watch of one of these kinds on the path.
     public boolean has(String path, Set<WatchKind> kinds, ZnodeWatcher watcher) {
         synchronized (lock) {
             return (table.kinds(path, watcher) & bits(kinds)) != 0;
         }
     }
 
-    /// Removes the watcher's watches of these kinds there; false if it had none.
+    /// Removes the watcher's watches of these kinds from the path. Returns false if it had none.
     public boolean remove(String path, Set<WatchKind> kinds, ZnodeWatcher watcher) {
         synchronized (lock) {
             return table.remove(path, watcher, bits(kinds));
@@ -257,42 +265,43 @@ public final class WatchManager implements TreeListener {
         return kinds.stream().mapToInt(kind -> kind.bit).sum();
     }
 
-    /// Removes everything of a watcher that is gone.
+    /// Removes all watches of a disconnected watcher.
     public void remove(ZnodeWatcher watcher) {
         synchronized (lock) {
             table.remove(watcher);
         }
     }
 
-    /// Those who watch exactly that path.
+    /// Returns the number of watchers of exactly this path.
     public int count(String path) {
         synchronized (lock) {
             return table.count(path);
         }
     }
 
-    /// How many watches there are, one for each path and watcher.
+    /// Returns the number of watches, counted once per path and watcher.
     public int count() {
         synchronized (lock) {
             return table.count();
         }
     }
 
-    /// Watchers with a watch.
+    /// Returns the number of watchers that have a watch.
     public int watcherCount() {
         synchronized (lock) {
             return table.watcherCount();
         }
     }
 
-    /// Paths with a watch.
+    /// Returns the number of watched paths.
     public int pathCount() {
         synchronized (lock) {
             return table.pathCount();
         }
     }
 
-    /// Hands over each path with one of its watchers, for those who look after the node. Under the lock: be short.
+    /// Visits each pair of path and watcher, for admin commands. `action` runs under the lock and
+    /// must be quick.
     public void forEach(BiConsumer<String, ZnodeWatcher> action) {
         synchronized (lock) {
             table.forEach(action);

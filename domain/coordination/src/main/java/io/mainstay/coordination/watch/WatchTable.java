@@ -8,16 +8,17 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Who watches which path, and how: a sum of [WatchKind#bit]s for each path and watcher. One thread at a time.
+/// Stores the watches as a mask of [WatchKind#bit]s per path and watcher. Not thread-safe.
 ///
-/// Thousands may watch one path, and each object that is looked at for one of them is far from the processor. So the watches of a watcher are a chain, from which one
-/// is taken without a search.
+/// Thousands of clients may watch one path, and each object touched per watcher is likely a CPU
+/// cache miss. The watches of one watcher therefore form a doubly linked list, from which a watch
+/// is removed without a lookup.
 final class WatchTable {
 
-    /// By path, in the order in which they were set.
+    /// The watches by path, in the order in which they were set.
     private final Map<String, Map<ZnodeWatcher, Watch>> byPath = new HashMap<>();
 
-    /// The first of each chain.
+    /// The head of each watcher's linked list.
     private final Map<ZnodeWatcher, Watch> firstByWatcher = new HashMap<>();
 
     private int count;
@@ -36,7 +37,7 @@ final class WatchTable {
         }
     }
 
-    /// 0: it has no watch there.
+    /// Returns the mask of the watcher's watches on the path, or 0 if it has none.
     int kinds(String path, ZnodeWatcher watcher) {
         Watch watch = watchesAt(path).get(watcher);
         return watch == null ? 0 : watch.kinds;
@@ -63,7 +64,7 @@ final class WatchTable {
         return watch;
     }
 
-    /// A watch without a kind leaves its chain; the caller takes it from its path.
+    /// Sets the mask, and unlinks the watch if it is 0. The caller then removes it from `byPath`.
     private void setKinds(Watch watch, int kinds) {
         int bit = WatchKind.RECURSIVE.bit;
         recursiveCount += Integer.signum((kinds & bit) - (watch.kinds & bit));
@@ -84,7 +85,7 @@ final class WatchTable {
         }
     }
 
-    /// Removes these kinds; false if the watcher had none of them there.
+    /// Removes these kinds. Returns false if the watcher had none of them on the path.
     boolean remove(String path, ZnodeWatcher watcher, int kinds) {
         Map<ZnodeWatcher, Watch> watches = watchesAt(path);
         Watch watch = watches.get(watcher);
@@ -108,10 +109,10 @@ final class WatchTable {
         }
     }
 
-    /// Hands over who watches `path` in one of the `matchingKinds` kinds.
+    /// Notifies the watchers that watch `path` with one of `matchingKinds`.
     ///
-    /// @param oneShotKinds kinds that end with this
-    /// @param notifier does not change this table
+    /// @param oneShotKinds the kinds that are removed after firing
+    /// @param notifier must not modify this table
     void fire(String path, int matchingKinds, int oneShotKinds, Consumer<ZnodeWatcher> notifier) {
         Map<ZnodeWatcher, Watch> watches = watchesAt(path);
         int removedCount = 0;
@@ -133,12 +134,12 @@ final class WatchTable {
         return recursiveCount > 0;
     }
 
-    /// Those who watch exactly that path.
+    /// Returns the number of watchers of exactly this path.
     int count(String path) {
         return watchesAt(path).size();
     }
 
-    /// One for each path and watcher.
+    /// Returns the number of watches, counted once per path and watcher.
     int count() {
         return count;
     }

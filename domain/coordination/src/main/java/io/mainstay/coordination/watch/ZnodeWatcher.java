@@ -1,15 +1,16 @@
 package io.mainstay.coordination.watch;
 
-/// Somebody with watches, usually a connection. Compared by identity.
+/// The owner of watches, usually a connection. Compared by identity.
 public interface ZnodeWatcher {
 
-    /// Takes a note of an event. Called by the thread that shows changes, under a lock and before
-    /// it shows this one: hand over to your own thread and return. That one says that the change is
-    /// [heard of][WatchManager#notifiedZxid] before it tells its client, and tells it before the
-    /// client sees the new tree otherwise.
+    /// Receives an event. The publishing thread calls this under a lock, before it publishes the
+    /// change, so queue the event for your own thread and return.
+    ///
+    /// That thread must call [WatchManager#markNotified] before it notifies its client. It must
+    /// send the notification before the client can see the new tree in any other way.
     void onEvent(WatchEvent event);
 
-    /// The session that watches; 0: none.
+    /// Returns the watching session, or 0 if there is none.
     default long owner() {
         return 0;
     }

@@ -1,5 +1,5 @@
-/// Who wants to be told of which change. Soft state of one node: watches end with their connection.
-/// Start with [WatchManager].
+/// ZooKeeper watches: which client is notified of which change. Watches are local to a node, are
+/// not replicated, and end with their connection. Start with [WatchManager].
 @NullMarked
 package io.mainstay.coordination.watch;
 

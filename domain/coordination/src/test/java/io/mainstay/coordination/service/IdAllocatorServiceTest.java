@@ -27,12 +27,12 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
-/// Ids of several nodes with clocks that nobody can trust.
+/// Tests id generation on several nodes with unreliable clocks.
 class IdAllocatorServiceTest {
 
     private final FakeCounters counters = new FakeCounters();
 
-    /// Jumps where it likes.
+    /// A clock that jumps arbitrarily.
     private static final class JumpingClock implements Clock {
         private long nowMs = IdSpan.EPOCH_MS + 1_000_000_000L;
 
@@ -63,7 +63,7 @@ class IdAllocatorServiceTest {
         for (int round = 0; round < 3_000; round++) {
             int nodeIndex = random.nextInt(clocks.length);
             if (nodes[nodeIndex] == null || random.nextInt(200) == 0) {
-                // It was started again and knows nothing.
+                // Restart the node, which loses its local state.
                 nodes[nodeIndex] = new IdAllocatorService(counters, clocks[nodeIndex], new Random(random.nextInt(2)));
                 last[nodeIndex] = 0;
             }

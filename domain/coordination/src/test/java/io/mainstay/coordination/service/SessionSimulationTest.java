@@ -20,8 +20,11 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// Clients with sessions at any of three nodes. No session ends before its client may know it, the lock is never with two who both may believe that they have it, its
-/// tokens only rise, and a register that is read after a `sync` shows what anybody was told before.
+/// Simulates clients with sessions on any of three nodes, and checks these invariants:
+/// - No session expires before its client can know that it may have.
+/// - Two clients never both have reason to believe that they hold the lock.
+/// - Fencing tokens only increase.
+/// - A read of the register after `sync` sees every version that any client saw before.
 class SessionSimulationTest {
 
     private static final int CLIENTS = 5;

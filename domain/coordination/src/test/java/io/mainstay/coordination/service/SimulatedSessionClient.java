@@ -23,8 +23,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// A client of a simulated tree, as ZooKeeper's are: it beats, goes to another node when its own is silent, and begins anew when its session is over. Meanwhile it changes
-/// and reads a register, and takes a lock in turn with others. Its own time is that of the simulation.
+/// A simulated client that behaves like ZooKeeper's: it sends heartbeats, fails over when its node
+/// is unreachable, and opens a new session after an expiry. Meanwhile it writes and reads a
+/// register and competes for a lock. It uses the simulation's clock.
 final class SimulatedSessionClient {
 
     private static final String REGISTER = "/register";
@@ -40,23 +41,25 @@ final class SimulatedSessionClient {
     private @Nullable Node connectedNode;
     private SessionOutcome.@Nullable Open session;
 
-    /// What was asked before another node was chosen is answered to nobody.
+    /// Increases on failover, so that responses from the previous node are dropped.
     private int attempt;
 
     private long attemptAt = Long.MIN_VALUE / 2;
     private long nextHeartbeat;
 
-    /// When the last question began by which the session was promised.
+    /// The start time of the last request that confirmed the session.
     private long lastConfirmedAt;
 
     private boolean busy;
     private long heldToken;
     private int holderCount;
 
-    /// Holder of a wish for the lock of which it is not known what became; empty: there is none. It is asked for again.
+    /// The holder name of an acquire with an unknown outcome, which is retried; empty if there is
+    /// none.
     private String pendingHolder = "";
 
-    /// It began to give the lock back, and does not know whether that was heard. Who asked for the lock again in the same name would lose it to the old call.
+    /// Set while the outcome of a release is unknown. Acquiring again under the same holder name
+    /// could lose the lock to that delayed release.
     private boolean releasing;
 
     private long lastToken;
@@ -70,7 +73,7 @@ final class SimulatedSessionClient {
         this.random = random;
     }
 
-    /// `now` is when it happens.
+    /// Runs one step at the simulated time `now`.
     void step(long now, BiConsumer<Long, Runnable> later) {
         if (connectedNode != null && !connectedNode.host.isAlive() || session != null && now - lastConfirmedAt > READ_TIMEOUT) {
             disconnect(now);
@@ -99,7 +102,7 @@ final class SimulatedSessionClient {
         attemptAt = Math.min(attemptAt, now - READ_TIMEOUT + random.nextLong(READ_TIMEOUT / 4));
     }
 
-    /// Asks a node; its answer may be lost on the way back, or come to nobody.
+    /// Sends a request to a node. The response may be lost, or dropped after a failover.
     private <T> void call(Node node, Consumer<Consumer<T>> request, Consumer<T> response) {
         int asked = attempt;
         node.host.schedule(
@@ -235,7 +238,7 @@ final class SimulatedSessionClient {
         tree.version = Math.max(tree.version, version);
     }
 
-    /// As a client does that wants to see what everybody was told: `sync` first.
+    /// Performs a linearizable read by calling `sync` first.
     private void read(Node node) {
         long before = tree.version;
         this.<Long>call(
@@ -308,7 +311,7 @@ final class SimulatedSessionClient {
         if (heldToken != token) {
             return;
         }
-        // From here on it does nothing that the lock guards.
+        // The client leaves its critical section here.
         heldToken = 0;
         releasing = true;
         release(node, id, holder);

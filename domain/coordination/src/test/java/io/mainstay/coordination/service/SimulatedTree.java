@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// One tree on the nodes of a simulation: machine, sessions and locks of production, the questions between them, and what its clients know together.
+/// One tree on simulated nodes: the production state machine, sessions and locks, the RPCs between
+/// the nodes, and the clients' shared observations.
 final class SimulatedTree {
 
     static final long MS = 1_000_000;
@@ -26,10 +27,10 @@ final class SimulatedTree {
     private final TreeMap<Integer, Node> nodes = new TreeMap<>();
     private final SimulatedRpcNetwork links = new SimulatedRpcNetwork();
 
-    /// When the first node showed that a session is over.
+    /// The time at which each session's end was first published on any node.
     private final Map<Long, Long> sessionEndTimes = new HashMap<>();
 
-    /// The highest version of the register that somebody was told, and the same of tokens.
+    /// The highest register version that any client has seen. The next field is the highest token.
     long version = -1;
 
     long token;
@@ -39,7 +40,7 @@ final class SimulatedTree {
         this.group = group;
     }
 
-    /// One life of a node.
+    /// One run of a node, from start to crash.
     final class Node {
         final SimHost host;
         final WatchManager watches = new WatchManager();
@@ -90,7 +91,7 @@ final class SimulatedTree {
         return nodes.values().stream().filter(node -> node.host.isAlive()).toList();
     }
 
-    /// A client was promised that its session lives for its whole time after `requestedAt`.
+    /// Checks a confirmation that the session lives for its full timeout after `requestedAt`.
     void checkConfirmation(long session, long requestedAt) {
         Long end = sessionEndTimes.get(session);
         require(

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/// Filters, and counters that do not fall too low.
+/// Tests Bloom filters and counters with a lower bound.
 class BloomFiltersTest {
 
     private static final int KEYS = 20_000;

@@ -138,7 +138,7 @@ class CoordinationMachineTest {
         SessionOutcome.Open now = (SessionOutcome.Open) attach(old.session(), old.password());
         assertThat(now.generation()).isEqualTo(old.generation() + 1);
         assertFailed(ann.create("/a", CreateMode.PERSISTENT), CoordinationError.SESSION_MOVED);
-        // The end that was decided before it moved does not come.
+        // A close that was proposed before the session moved has no effect.
         MachineTestSession.apply(
                 machine, 0, new CoordinationCommand.CloseSession(old.session(), old.generation()));
         assertThat(attach(old.session(), old.password())).isInstanceOf(SessionOutcome.Open.class);
@@ -174,7 +174,7 @@ class CoordinationMachineTest {
         MachineTestSession ben = new MachineTestSession(machine);
         assertFailed(ben.create("/mine/a", CreateMode.PERSISTENT), CoordinationError.NO_AUTH);
         assertFailed(ben.writeOne(new ZnodeChange.SetData("/mine", null, -1)), CoordinationError.NO_AUTH);
-        // Whether a znode goes is its parent's matter.
+        // The parent's ACL controls deletion.
         assertThat(ben.writeOne(new ZnodeChange.Delete("/mine", -1))).isEqualTo(new ZnodeChangeResult.Deleted());
     }
 
@@ -207,7 +207,8 @@ class CoordinationMachineTest {
                 znodeAt("/zookeeper/quota/team/zookeeper_stats").data(), StandardCharsets.UTF_8);
     }
 
-    /// Any history, written and read again in the middle, goes on to the same state; and the digest, kept change by change, is that of the whole.
+    /// Any command history reaches the same state if it is snapshotted and restored midway. The
+    /// incrementally updated digest equals the digest of the whole tree.
     @Test
     void snapshotContainsTheWholeState() {
         for (int seed = 0; seed < 20; seed++) {
@@ -233,7 +234,8 @@ class CoordinationMachineTest {
         }
     }
 
-    /// An exception came before the session was shown, and the log brings it again.
+    /// An exception occurred before the session was published, and log replay creates the session
+    /// again.
     @Test
     void restoreDoesNotReportUnpublishedSessionsAsEnded() {
         machine.publish(0);

@@ -23,7 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// The tree with its sessions and locks on three voters under every fault: members agree after each command, snapshots included, and what must hold of the state does.
+/// Runs a tree with its sessions and locks on three voters under every fault. The replicas agree
+/// after each command, including after snapshots, and the state invariants hold.
 class CoordinationSimulationTest {
 
     @Test
@@ -36,7 +37,7 @@ class CoordinationSimulationTest {
 
     private static final class ClientWorkload implements SimWorkload {
 
-        /// Sessions are named by their zxid, and about as many were given as there were commands.
+        /// Session ids derive from zxids, and there are about as many zxids as commands.
         private static final int ZXIDS = 400;
 
         @Override
@@ -97,7 +98,7 @@ class CoordinationSimulationTest {
         }
     }
 
-    /// What every member's state keeps to whatever happens.
+    /// The invariants of every replica's state.
     private static final class Invariants {
 
         private static final int LOOKS = 16;

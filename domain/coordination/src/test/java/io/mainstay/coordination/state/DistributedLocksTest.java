@@ -15,7 +15,7 @@ import io.mainstay.coordination.command.CoordinationCommand.CloseSession;
 
 import org.junit.jupiter.api.Test;
 
-/// Who gets a lock, and in which order.
+/// Tests which clients are granted a lock, and in which order.
 class DistributedLocksTest {
 
     private static final int ALL = LockRequest.ALL;
@@ -73,7 +73,8 @@ class DistributedLocksTest {
                         new CoordinationCommand.CancelWait(client.session.session(), name, "one"));
     }
 
-    /// The wish may have come twice, by two nodes: one call ends, and the other one got the lock.
+    /// The request may have arrived twice through two nodes: one call times out while the other is
+    /// granted the lock.
     @Test
     void cancelledWaitKeepsALockGrantedMeanwhile() {
         acquire(ann, "a", 1, 1);

@@ -13,7 +13,7 @@ import io.mainstay.coordination.tree.AclIdentity;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// A session of a test, whose commands go to a machine through their bytes.
+/// A test session that encodes its commands and applies the decoded result to a state machine.
 final class MachineTestSession {
 
     static final List<Acl> OPEN = List.of(new Acl(Acl.ALL, AclIdentity.ANYONE));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 
-/// Makes commands that mostly make sense, from a seed.
+/// Generates mostly valid commands from a seed.
 final class RandomCoordinationCommands {
 
     static final AclIdentity ANN = new AclIdentity("digest", "ann:x");

@@ -15,14 +15,14 @@ import java.util.TreeMap;
 
 class ZnodeChildrenTest {
 
-    /// Of one, two and three bytes in UTF-8, and a pair of characters that is one letter.
+    /// Characters of one, two and three UTF-8 bytes, and a surrogate pair.
     private static final List<String> PREFIXES = List.of("n", "é", "節", "𝄞", "");
 
     private static Znode node(String name, int version) {
         return Znode.created(name, new byte[] {(byte) version}, ZnodeAcl.OPEN, 0, version, 0);
     }
 
-    /// Puts the same into both, or removes it where there is no node.
+    /// Applies the same put to the children and the model, or a removal if the znode is null.
     private static ZnodeChildren applyToBoth(
             ZnodeChildren children, Map<String, Znode> model, String name, @Nullable Znode node) {
         if (node == null) {
@@ -33,7 +33,7 @@ class ZnodeChildrenTest {
         return children.with(node);
     }
 
-    /// The children behave as a sorted map does, and older versions stay as they were.
+    /// The children behave like a sorted map, and older versions stay unchanged.
     @Test
     void behavesLikeAPersistentSortedMap() {
         for (int seed = 0; seed < 40; seed++) {
@@ -67,7 +67,7 @@ class ZnodeChildrenTest {
         }
     }
 
-    /// Deep enough that whole levels come and go.
+    /// Uses enough children that whole B-tree levels are added and removed.
     @Test
     void aLongListShrinksAndGrowsAgain() {
         Random random = new Random(5);
@@ -88,7 +88,7 @@ class ZnodeChildrenTest {
         }
     }
 
-    /// At the sizes where a level is full, or has one in its last array.
+    /// Uses the sizes at which a level is full or has one entry in its last array.
     @ParameterizedTest
     @ValueSource(ints = {1, 63, 64, 65, 4_096, 4_097, 10_000})
     void bulkLoadedListSupportsUpdates(int size) {

@@ -22,7 +22,7 @@ class WatchManagerTest {
     private final WatchManager watches = new WatchManager();
     private final RecordingWatcher ann = new RecordingWatcher();
 
-    /// Remembers what it was told, and that it was told before the change was shown.
+    /// Records its events, and checks that each arrives before the change is published.
     private final class RecordingWatcher implements ZnodeWatcher {
         final List<String> events = new ArrayList<>();
 
@@ -101,7 +101,8 @@ class WatchManagerTest {
         watches.readData(
                 "/a",
                 event -> {
-                    // As an event loop, which is quicker than the thread that tells the others.
+                    // Acts as an event loop that runs ahead of the thread that notifies the other
+                    // watchers.
                     Thread reader =
                             Thread.ofPlatform()
                                     .start(

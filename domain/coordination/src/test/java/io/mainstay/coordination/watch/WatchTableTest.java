@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/// The table against a plain map of paths and watchers to kinds.
+/// Compares the table with a plain map from path and watcher to kinds.
 class WatchTableTest {
 
     private static final int ALL_KINDS = 15;
@@ -63,7 +63,7 @@ class WatchTableTest {
         }
     }
 
-    /// Who came first is told first.
+    /// Watchers are notified in the order in which they set their watches.
     private void fire(String path, int matchingKinds, int oneShotKinds) {
         List<ZnodeWatcher> told = new ArrayList<>();
         table.fire(path, matchingKinds, oneShotKinds, told::add);

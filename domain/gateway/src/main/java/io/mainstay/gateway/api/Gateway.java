@@ -7,39 +7,42 @@ import io.mainstay.gateway.route.Router;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The routes of the gateway, equal on all nodes. Thread-safe; no call blocks.
+/// Reads and changes the gateway's routes, which are replicated to all nodes. Thread-safe; no call
+/// blocks.
 ///
-/// A change is tried out as a whole before it goes to the log. It answers when it is durable and requests of this node go by it. Answers come on a thread of the
-/// gateway: hand over to your own, do not work there.
+/// A change is validated as a whole before it is proposed to the raft log. Its future completes
+/// when the change is durable and this node routes requests by it. Futures complete on a gateway
+/// thread, so hand any work over to your own thread.
 public interface Gateway {
 
-    /// Who changes the routes.
+    /// The author and description of a route change.
     ///
-    /// @param author name of a user; empty: nobody was asked for one
-    /// @param description is done, a few words
-    /// @param digest of the file that it comes from; empty: of none
+    /// @param author the user name; empty if the request was not authenticated
+    /// @param description a short summary of the change
+    /// @param digest the digest of the source file; empty if there is no file
     record ChangeInfo(String author, String description, String digest) {}
 
-    /// What requests go by now.
+    /// Returns the router that currently serves requests.
     Router router();
 
-    /// All that are kept, the oldest first, the present one last; never empty.
+    /// Returns all retained versions, oldest first. The last one is current; the list is never
+    /// empty.
     List<PlanVersion> versions();
 
-    /// Takes the place of everything.
+    /// Replaces all routes, default filters and settings.
     ///
-    /// @param expectedRevision revision that the plan was made for, refused if it is no longer the
-    ///     present one; -1: whatever there is
+    /// @param expectedRevision rejects the change unless this is still the current revision; -1
+    ///     skips the check
     CompletableFuture<GatewayOutcome> replace(RoutePlan plan, long expectedRevision, ChangeInfo change);
 
-    /// Adds a route or takes the place of the one with its id.
+    /// Adds a route, or replaces the route with the same id.
     CompletableFuture<GatewayOutcome> put(RouteDefinition route, ChangeInfo change);
 
     CompletableFuture<GatewayOutcome> remove(String id, ChangeInfo change);
 
-    /// Makes a past version the present one again.
+    /// Rolls back to an earlier version.
     CompletableFuture<GatewayOutcome> restore(long revision, ChangeInfo change);
 
-    /// Calls `listener` after requests go by other routes.
+    /// Calls `listener` each time new routes have taken effect.
     void onChange(Runnable listener);
 }

@@ -2,20 +2,20 @@ package io.mainstay.gateway.api;
 
 import java.util.List;
 
-/// What became of a change of the routes.
+/// The result of a route change.
 public sealed interface GatewayOutcome {
 
-    /// It is durable, and this node's requests go by it.
+    /// The change is durable, and this node routes requests by it.
     ///
-    /// @param version the present one
-    /// @param added ids of routes; `changed` and `removed` likewise
+    /// @param version the new current version
+    /// @param added the ids of the added routes; `changed` and `removed` hold route ids too
     record Done(PlanVersion version, List<String> added, List<String> changed, List<String> removed)
             implements GatewayOutcome {}
 
-    /// Nothing was changed.
+    /// The change was rejected, and nothing was changed.
     ///
-    /// @param reason for programs
-    /// @param messages one for each thing that is wrong
+    /// @param reason the machine-readable error code
+    /// @param messages one error message per problem
     record Rejected(Reason reason, List<String> messages) implements GatewayOutcome {
 
         public static Rejected of(Reason reason, String message) {
@@ -23,20 +23,20 @@ public sealed interface GatewayOutcome {
         }
     }
 
-    /// It may or may not have happened: look.
+    /// The change may or may not have been applied. Read the routes to find out.
     record Unknown(String message) implements GatewayOutcome {}
 
-    /// Why something was refused.
+    /// The reason for a rejection.
     enum Reason {
-        /// What was sent cannot be used.
+        /// The submitted routes are invalid.
         INVALID,
-        /// There is no such route or version.
+        /// The route or version does not exist.
         NOT_FOUND,
-        /// More than there may be.
+        /// The change exceeds a limit.
         LIMIT,
-        /// Somebody else changed the routes meanwhile.
+        /// The routes were changed concurrently.
         CONFLICT,
-        /// The log takes no changes now.
+        /// The raft log is not accepting writes at the moment.
         UNAVAILABLE
     }
 }

@@ -2,14 +2,14 @@ package io.mainstay.gateway.api;
 
 import io.mainstay.gateway.plan.RoutePlan;
 
-/// One state of the routes, past or present.
+/// One version of the route plan, current or historical.
 ///
-/// @param revision raft offset of the change that made it
-/// @param atMs the leader's Unix time
-/// @param author who changed it; empty: somebody whom the node did not ask for a name
-/// @param description was done, a few words: `import of gateway.yaml`
-/// @param digest of the file that it came from, so that a file is not read in twice; empty: it came
-///     from none
+/// @param revision the raft offset of the change that created it
+/// @param atMs the leader's Unix time of that change
+/// @param author the user who made the change; empty if the request was not authenticated
+/// @param description a short summary of the change, such as `import of gateway.yaml`
+/// @param digest the digest of the source file, which prevents importing a file twice; empty if
+///     there is no file
 public record PlanVersion(
         long revision, long atMs, String author, String description, String digest, RoutePlan plan) {
 

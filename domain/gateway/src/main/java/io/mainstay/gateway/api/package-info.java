@@ -1,4 +1,4 @@
-/// The gateway for others: its present routes, and how they are changed. Start with [Gateway].
+/// The gateway domain's public API: reads and changes the routes. Start with [Gateway].
 @NullMarked
 package io.mainstay.gateway.api;
 

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Who sends a request, once that was proven.
+/// The authenticated sender of a request.
 ///
-/// @param name `sub` of a token, or the name of a client; may be empty
-/// @param claims what is said of them: `roles`, `scope`, and all that a token has, parts of objects joined by dots
+/// @param name the token's `sub` claim or the client's name; may be empty
+/// @param claims `roles`, `scope` and all other claims of a token; nested names are joined by dots
 public record Caller(String name, Map<String, List<String>> claims) {
 
     public static final Caller ANONYMOUS = new Caller("", Map.of());

@@ -10,12 +10,13 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
-/// What a certificate calls its owner.
+/// Extracts the owner's names from an X.509 certificate.
 final class CertificateNames {
 
     private CertificateNames() {}
 
-    /// The subject as RFC 2253 writes it, its common name, and further names that are text.
+    /// Returns the subject in RFC 2253 format, its common name, and all subject alternative names
+    /// that are strings.
     static List<String> of(X509Certificate certificate) {
         String subject = certificate.getSubjectX500Principal().getName();
         List<String> names = new ArrayList<>(List.of(subject));
@@ -33,7 +34,7 @@ final class CertificateNames {
                         .forEach(other -> names.add((String) other));
             }
         } catch (InvalidNameException | CertificateParsingException unparsable) {
-            // It has the names that could be read.
+            // Return the names that could be parsed.
         }
         return names;
     }

@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The clients that a plan names: settings `clients.NAME.api-key`, `.password`, `.secret`, `.certificate`, `.roles`, `.scopes`. Immutable.
+/// Looks up the clients configured in a plan by their credentials. The settings are
+/// `clients.NAME.api-key`, `.password`, `.secret`, `.certificate`, `.roles` and `.scopes`.
+/// Immutable.
 public final class ClientCredentialStore {
 
     public static final ClientCredentialStore NONE = new ClientCredentialStore();
@@ -35,7 +37,7 @@ public final class ClientCredentialStore {
         return key.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
     }
 
-    /// @param settings of the whole plan
+    /// @param settings all settings of the plan
     public static ClientCredentialStore of(SortedMap<String, String> settings) throws BadClauseException {
         Map<String, Map<String, String>> fieldsByClient = new TreeMap<>();
         for (Map.Entry<String, String> setting : settings.entrySet()) {
@@ -71,7 +73,7 @@ public final class ClientCredentialStore {
         return clients;
     }
 
-    /// The settings as they are kept: digests in the place of keys and passwords.
+    /// Returns the settings in their stored form, with API keys and passwords replaced by digests.
     public static SortedMap<String, String> withHashedSecrets(SortedMap<String, String> settings) {
         SortedMap<String, String> hashed = new TreeMap<>(settings);
         hashed.replaceAll(
@@ -87,7 +89,7 @@ public final class ClientCredentialStore {
         return clientsByName.isEmpty();
     }
 
-    /// Whose key it is; `null`: nobody's.
+    /// Returns the client that owns the API key, or `null`.
     public @Nullable ClientCredentials byKey(String key) {
         return clientsByKeyDigest.get(SecretDigests.of(key));
     }
@@ -101,7 +103,9 @@ public final class ClientCredentialStore {
                 : null;
     }
 
-    /// Whose certificate it is, by any of its names: the subject, as `CN=ann,O=Shop`, the common name in it, or another name (host, address of mail, URI). `null`: nobody's.
+    /// Returns the client that owns the certificate, or `null`. Any name in the certificate may
+    /// match: the subject (`CN=ann,O=Shop`), its common name, or an alternative name (host, email
+    /// address, URI).
     public @Nullable ClientCredentials byCertificate(X509Certificate certificate) {
         for (String name : CertificateNames.of(certificate)) {
             ClientCredentials client = clientsByCertificate.get(name);
@@ -112,7 +116,7 @@ public final class ClientCredentialStore {
         return null;
     }
 
-    /// One that can sign; `null`: there is none of that name.
+    /// Returns the named client if it exists and has a signing secret, otherwise `null`.
     public @Nullable ClientCredentials signer(String name) {
         ClientCredentials client = clientsByName.get(name);
         return client == null || client.secret().isEmpty() ? null : client;

@@ -3,11 +3,11 @@ package io.mainstay.gateway.caller;
 import java.util.List;
 import java.util.Map;
 
-/// A client that the routes name.
+/// The identity and credentials of a client that is configured in the plan.
 ///
-/// @param apiKeyDigest digest of its API key; `passwordDigest` likewise; empty: it has none
-/// @param secret that it signs with; empty: it has none
-/// @param certificate a name that its certificate bears; empty: it has none
+/// @param apiKeyDigest the digest of its API key; empty if it has none, as for `passwordDigest`
+/// @param secret its request signing secret; empty if it has none
+/// @param certificate one of the names in its certificate; empty if it has none
 public record ClientCredentials(
         Caller caller, String apiKeyDigest, String passwordDigest, String secret, String certificate) {
 

@@ -5,7 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/// Keys and passwords of clients, as they are kept: `sha256:` and the digest.
+/// Hashes API keys and passwords into their stored form: `sha256:` followed by the hex digest.
 final class SecretDigests {
 
     private static final String SHA_256 = "sha256:";
@@ -24,7 +24,7 @@ final class SecretDigests {
         return SHA_256 + HexFormat.of().formatHex(sha256(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /// A secret as it was written: itself, or its digest already.
+    /// Hashes a configured secret, unless it is empty or already a digest.
     static String toStoredForm(String configured) {
         return configured.isEmpty() || configured.matches(SHA_256 + "[0-9a-f]{64}")
                 ? configured

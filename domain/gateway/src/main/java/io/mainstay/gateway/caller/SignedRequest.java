@@ -22,11 +22,16 @@ import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// `Authorization: Signature keyId="ann",algorithm="hmac-sha256",headers="(request-target) date digest",signature="…"`: the draft *Signing HTTP Messages*
-/// (draft-cavage-http-signatures-12), which many clients and gateways speak.
+/// Verifies a request signature as defined by *Signing HTTP Messages*
+/// (draft-cavage-http-signatures-12), which many clients and gateways implement.
+///
+/// ```
+/// Authorization: Signature keyId="ann",algorithm="hmac-sha256",
+///     headers="(request-target) date digest",signature="…"
+/// ```
 public final class SignedRequest {
 
-    /// Clocks of others may differ so much; for so long a request can be sent again by whoever saw it.
+    /// The tolerated clock skew. An eavesdropper can replay a request within this window.
     private static final long MAX_CLOCK_SKEW_MS = 300_000;
 
     private static final Pattern PART = Pattern.compile("(\\w+)=(?:\"([^\"]*)\"|(\\d+))");
@@ -50,7 +55,7 @@ public final class SignedRequest {
                                 .split(" ", -1));
     }
 
-    /// `null`: the request is not signed in this way.
+    /// Returns `null` if the request has no `Authorization: Signature` header.
     public static @Nullable SignedRequest of(GatewayRequest request) {
         String header = request.fields().first("authorization");
         return header != null && header.regionMatches(true, 0, "Signature ", 0, 10)
@@ -58,15 +63,17 @@ public final class SignedRequest {
                 : null;
     }
 
-    /// Who says that they have signed it.
+    /// Returns the name of the client that claims to have signed the request.
     public String signer() {
         return parts.getOrDefault("keyId", "");
     }
 
-    /// What is wrong with it; empty: nothing, apart from the body.
+    /// Validates everything except the body. Returns an error message, or "" if the signature is
+    /// valid.
     ///
-    /// @param secret of the signer
-    /// @param hasBody whether one follows: then its digest must be signed, too
+    /// @param secret the signer's secret
+    /// @param hasBody whether the request has a body, in which case the signature must cover its
+    ///     digest
     public String validate(String secret, boolean hasBody) {
         String algorithm = ALGORITHMS.get(parts.getOrDefault("algorithm", ""));
         if (algorithm == null) {
@@ -122,7 +129,7 @@ public final class SignedRequest {
         }
     }
 
-    /// Whether the digest that was signed is that of the body.
+    /// Returns whether the signed `Digest` header matches the body.
     public boolean matchesBodyDigest(byte[] body) {
         String digest = request.fields().first("digest");
         return digest != null
@@ -130,7 +137,7 @@ public final class SignedRequest {
                 && SecretDigests.constantTimeEquals(digest.substring(8), digest(body));
     }
 
-    /// SHA-256 in Base64, as the header `Digest` has it.
+    /// Returns the Base64-encoded SHA-256 hash, as used in the `Digest` header.
     public static String digest(byte[] bytes) {
         return Base64.getEncoder().encodeToString(SecretDigests.sha256(bytes));
     }

@@ -1,5 +1,5 @@
-/// Who sends a request, and how that is proven without a token: clients that the routes name, with
-/// keys, passwords and secrets. Start with [ClientCredentialStore].
+/// Identifies the caller of a request without a JWT: by the API keys, passwords, signing secrets
+/// and certificates of the clients configured in the plan. Start with [ClientCredentialStore].
 @NullMarked
 package io.mainstay.gateway.caller;
 

@@ -1,6 +1,7 @@
 package io.mainstay.gateway.clause;
 
-/// A predicate, filter or address that cannot be used. The message says what is wrong and what is taken.
+/// Signals an invalid predicate, filter or URI. The message states the problem and the allowed
+/// values.
 public final class BadClauseException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/// The arguments of one clause by their names, whether they were given by name or by place. Names
-/// are compared as Spring does: `first-backoff` is `firstBackoff`. What nobody asks for is refused
-/// in the end by [#rejectUnknown].
+/// Reads the named and positional arguments of one clause by name. Names are relaxed as in Spring:
+/// `first-backoff` equals `firstBackoff`. Finally, [#rejectUnknown] rejects every argument that was
+/// never read.
 public final class ClauseArguments {
 
     private final String clause;
@@ -29,8 +29,8 @@ public final class ClauseArguments {
         this.arguments = arguments;
     }
 
-    /// @param positionalNames names of those that are given by place
-    /// @throws BadClauseException if there are more of them than names
+    /// @param positionalNames the names of the positional arguments, in order
+    /// @throws BadClauseException if the clause has more positional arguments than that
     public static ClauseArguments of(Clause clause, String... positionalNames) throws BadClauseException {
         SequencedMap<String, String> arguments = new LinkedHashMap<>();
         int position = 0;
@@ -54,7 +54,7 @@ public final class ClauseArguments {
                         .formatted(clause.name(), String.join(", ", positionalNames), clause.text());
     }
 
-    /// A clause whose arguments are one list, whatever they are called.
+    /// Returns all argument values as one list, ignoring their names.
     public static List<String> list(Clause clause) throws BadClauseException {
         List<String> values = new ArrayList<>(clause.args().values());
         if (values.isEmpty()) {
@@ -63,7 +63,8 @@ public final class ClauseArguments {
         return values;
     }
 
-    /// Lower case without `-` and `_`; `statuses[0]` stays a part of `statuses`.
+    /// Converts to lower case and removes `-` and `_`. `statuses[0]` remains an element of
+    /// `statuses`.
     private static String normalize(String name) {
         return name.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
     }
@@ -74,7 +75,7 @@ public final class ClauseArguments {
         return value == null || value.isBlank() ? null : value.strip();
     }
 
-    /// Whether an argument is written, even if it is empty.
+    /// Returns whether the argument is present, even with an empty value.
     public boolean has(String name) {
         return arguments.containsKey(normalize(name));
     }
@@ -92,7 +93,7 @@ public final class ClauseArguments {
         return value;
     }
 
-    /// A name of a header field.
+    /// Returns a required argument that must be a valid header name.
     public String requiredHeaderName(String name) throws BadClauseException {
         String value = required(name);
         if (!io.mainstay.gateway.http.HeaderFields.isValidName(value)) {
@@ -101,7 +102,7 @@ public final class ClauseArguments {
         return value;
     }
 
-    /// One value with commas, or many as `name[0]`, `name[1]`.
+    /// Returns a list, given either comma-separated or as `name[0]`, `name[1]`.
     public List<String> texts(String name) {
         readNames.add(name);
         List<String> values = new ArrayList<>();
@@ -130,7 +131,7 @@ public final class ClauseArguments {
                 return number;
             }
         } catch (NumberFormatException notANumber) {
-            // Refused below, as one out of range.
+            // Rejected below, like a value that is out of range.
         }
         throw invalid(name, value, min + " to " + max);
     }
@@ -146,7 +147,7 @@ public final class ClauseArguments {
                 return number;
             }
         } catch (NumberFormatException notANumber) {
-            // Refused below, as one out of range.
+            // Rejected below, like a value that is out of range.
         }
         throw invalid(name, value, "0 to 1");
     }
@@ -163,13 +164,13 @@ public final class ClauseArguments {
         };
     }
 
-    /// Milliseconds: `250ms`, `5s`, `PT5S`, or a plain number.
+    /// Returns a duration in milliseconds. Accepts `250ms`, `5s`, `PT5S` or a plain number.
     public long durationMs(String name, long defaultValue) throws BadClauseException {
         String value = text(name);
         return value == null ? defaultValue : QuantityParser.durationMs(clause + "'s " + name, value);
     }
 
-    /// Bytes: `5MB`, `500KB`, or a plain number.
+    /// Returns a size in bytes. Accepts `5MB`, `500KB` or a plain number.
     public long bytes(String name, long defaultValue) throws BadClauseException {
         String value = text(name);
         return value == null ? defaultValue : QuantityParser.bytes(clause + "'s " + name, value);
@@ -195,7 +196,7 @@ public final class ClauseArguments {
                 "%s's %s is '%s', allowed: %s".formatted(clause, name, value, allowed));
     }
 
-    /// To be called when every argument that means something was asked for.
+    /// Rejects arguments that were not read. Call it after reading all supported ones.
     public void rejectUnknown() throws BadClauseException {
         for (String name : arguments.keySet()) {
             String baseName = name.replaceAll("\\[.*", "");

@@ -6,14 +6,14 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Durations and sizes in the forms that Spring takes.
+/// Parses durations and data sizes in the formats that Spring accepts.
 public final class QuantityParser {
 
     private static final Pattern PARTS = Pattern.compile("([+-]?\\d+)\\s*([a-zA-Z]*)");
 
     private QuantityParser() {}
 
-    /// @param label its name, for the sentence of a refusal
+    /// @param label the name of the value, for the error message
     public static long durationMs(String label, String text) throws BadClauseException {
         Matcher parts = PARTS.matcher(text.strip());
         try {
@@ -34,13 +34,13 @@ public final class QuantityParser {
                 };
             }
         } catch (DateTimeParseException | ArithmeticException | NumberFormatException invalid) {
-            // Refused below.
+            // Rejected below.
         }
         throw new BadClauseException(
                 label + " is '" + text + "', allowed: a duration such as 250ms, 5s, 1m or PT5S");
     }
 
-    /// As [#durationMs] for bytes; `KB` are 1,024, as Spring has it.
+    /// Parses a data size, like [#durationMs]. As in Spring, 1 `KB` is 1,024 bytes.
     public static long bytes(String label, String text) throws BadClauseException {
         Matcher parts = PARTS.matcher(text.strip());
         try {
@@ -58,7 +58,7 @@ public final class QuantityParser {
                 return Math.multiplyExact(number, 1L << shift);
             }
         } catch (ArithmeticException | NumberFormatException invalid) {
-            // Refused below.
+            // Rejected below.
         }
         throw new BadClauseException(
                 label + " is '" + text + "', allowed: a size such as 5000, 64KB or 5MB");

@@ -1,5 +1,4 @@
-/// What stands behind the name of a predicate or filter, taken argument by argument. Start with
-/// [ClauseArguments].
+/// Parses and validates the arguments of a predicate or filter. Start with [ClauseArguments].
 @NullMarked
 package io.mainstay.gateway.clause;
 

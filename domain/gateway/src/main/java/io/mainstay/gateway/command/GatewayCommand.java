@@ -3,22 +3,22 @@ package io.mainstay.gateway.command;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
 
-/// A change of the routes. What it brings was tried out before: it can be used.
+/// A raft log command that changes the routes. Its content was validated before it was proposed.
 public sealed interface GatewayCommand {
 
-    /// Who changes, and what they said to it. See [io.mainstay.gateway.api.PlanVersion].
+    /// The author and description of a change. See [io.mainstay.gateway.api.PlanVersion].
     record AuditInfo(String author, String description, String digest) {}
 
-    /// Takes the place of all there is.
+    /// Replaces the whole plan.
     ///
-    /// @param expectedRevision revision that it was made for; -1: whatever there is
+    /// @param expectedRevision the revision that must still be current; -1 skips the check
     record Replace(AuditInfo audit, long expectedRevision, RoutePlan plan) implements GatewayCommand {}
 
-    /// Adds a route, or takes the place of the one with that id, at its place.
+    /// Adds a route, or replaces the route with the same id and keeps its position.
     record Put(AuditInfo audit, RouteDefinition route) implements GatewayCommand {}
 
     record Remove(AuditInfo audit, String id) implements GatewayCommand {}
 
-    /// Makes a past version the present one again.
+    /// Rolls back to an earlier version.
     record Restore(AuditInfo audit, long revision) implements GatewayCommand {}
 }

@@ -17,18 +17,18 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
-/// The bytes of commands: a kind, the note (who, what, digest), then
+/// Encodes and decodes gateway commands: a kind, the audit info (author, description, digest), then
 ///
 /// ```
-/// 1 Replace  expected revision + 1, a plan packed by Deflate
+/// 1 Replace  expected revision + 1, a Deflate-compressed plan
 /// 2 Put      a route
 /// 3 Remove   id
 /// 4 Restore  revision
 /// ```
-/// A kind keeps its bytes for ever; what needs other bytes gets a new kind.
+/// The encoding of a kind never changes; a different encoding gets a new kind.
 public final class GatewayCommandCodec {
 
-    /// Level of the log's format that has all of them.
+    /// The log format level that supports all of these commands.
     public static final int LEVEL = 2;
 
     private static final int INITIAL_BUFFER_BYTES = 64 << 10;
@@ -66,7 +66,7 @@ public final class GatewayCommandCodec {
         return out.text(audit.author()).text(audit.description()).text(audit.digest());
     }
 
-    /// A failed check if the bytes are no command.
+    /// Decodes a command. Fails a check if the bytes are not a valid command.
     public static GatewayCommand decode(ByteBuffer bytes) {
         FieldReader in = new FieldReader(bytes);
         long kind = in.number();

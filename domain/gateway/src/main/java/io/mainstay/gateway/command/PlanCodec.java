@@ -13,12 +13,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The fields of routes, in commands and snapshots. What is written once stays readable for ever.
+/// Encodes and decodes plans and routes for commands and snapshots. Every format that was ever
+/// written must stay readable.
 ///
 /// ```
 /// clause   name, count, (argument, value)…
-/// route    id, uri, order + 2^31, clauses, clauses, texts
-/// texts    count, (key, value)…
+/// route    id, uri, order + 2^31, clauses, clauses, map
+/// map      count, (key, value)…
 /// ```
 public final class PlanCodec {
 

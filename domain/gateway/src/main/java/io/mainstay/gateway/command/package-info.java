@@ -1,4 +1,4 @@
-/// Changes of the routes, as the log has them.
+/// The raft log commands that change the routes, and their encoding. Start with [GatewayCommand].
 @NullMarked
 package io.mainstay.gateway.command;
 

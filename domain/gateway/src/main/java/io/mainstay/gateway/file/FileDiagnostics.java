@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Collects the problems and notes of one file, and the line of each route and clause.
+/// Collects the errors (problems) and warnings (notes) of one route file, and the line of each
+/// route and clause.
 final class FileDiagnostics {
 
     private final Set<Diagnostic> problems = new LinkedHashSet<>();
@@ -18,7 +19,7 @@ final class FileDiagnostics {
     private final Map<Object, Integer> lines = new IdentityHashMap<>();
     private long values;
 
-    /// Ends the binding of a file whose routes and clauses exceed [RouteFileLimits#MAX_VALUES].
+    /// Aborts the binding of a file whose routes and clauses exceed [RouteFileLimits#MAX_VALUES].
     static final class TooLargeException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -29,7 +30,8 @@ final class FileDiagnostics {
         }
     }
 
-    /// Counts what is made of the file: one value may stand for many routes or filters.
+    /// Counts the objects created from the file, since one value may expand to many routes or
+    /// filters.
     void count(long additional) {
         values += additional;
         if (values > RouteFileLimits.MAX_VALUES) {
@@ -37,7 +39,7 @@ final class FileDiagnostics {
         }
     }
 
-    /// Rejects the file.
+    /// Records an error, which rejects the file.
     void problem(int line, String message) {
         problems.add(new Diagnostic(line, message));
     }

@@ -5,14 +5,15 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
-/// The text of a file, whatever editor wrote it: UTF-8 or UTF-16, with or without a byte order mark; all line ends become one.
+/// Decodes a file as UTF-8 or UTF-16, with or without a byte order mark, and normalizes its line
+/// endings.
 final class FileTextDecoder {
 
     private FileTextDecoder() {}
 
-    /// @param latin1Fallback whether bytes that are no UTF-8 are ISO 8859-1, as in properties of
-    ///     old
-    /// @throws RouteFileException names the line with other bytes
+    /// @param latin1Fallback whether to read invalid UTF-8 as ISO 8859-1, as in legacy properties
+    ///     files
+    /// @throws RouteFileException with the line of the first invalid byte
     static String decode(byte[] bytes, boolean latin1Fallback) throws RouteFileException {
         String text;
         if (startsWith(bytes, 0xEF, 0xBB, 0xBF)) {

@@ -13,13 +13,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Finds filters that can be built, but would not do what the file means.
+/// Finds filters that can be built, but would not do what the file intends.
 ///
-/// These rules apply to files only: the routes that an earlier release stored must still load.
-/// A clause without a line is such a stored one.
+/// These rules apply to files only: the routes that an earlier release stored must still load. A
+/// clause without a line number is such a stored clause.
 final class FilterValidator {
 
-    /// A route runs one of each.
+    /// Filters of which a route runs only one instance.
     private static final Set<String> ONE_PER_ROUTE =
             Set.of("CircuitBreaker", "Retry", "LocalResponseCache", "Hedge", "Compress", "Mirror");
 
@@ -125,7 +125,7 @@ final class FilterValidator {
                                                         && arg.equalsIgnoreCase("caller")));
     }
 
-    /// A forwarded request's response passes only the filters of the route that it ends on.
+    /// The response to a `forward:` request passes only through the filters of the final route.
     private void checkForward(RouteDefinition route) {
         if (!route.uri().regionMatches(true, 0, "forward:", 0, 8)) {
             return;

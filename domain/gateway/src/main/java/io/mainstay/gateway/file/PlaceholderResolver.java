@@ -19,7 +19,8 @@ final class PlaceholderResolver {
 
     private static final int MAX_DEPTH = 20;
 
-    /// For the whole file. Values that each use the next one twice grow exponentially.
+    /// The limit for the whole file. Values that each reference the next one twice grow
+    /// exponentially.
     private static final long MAX_EXPANDED_CHARS = RouteFileLimits.MAX_CHARS / 2;
 
     private static final Pattern NAMED_GROUP = Pattern.compile("\\(\\?<([A-Za-z][A-Za-z0-9]*)>");
@@ -30,7 +31,8 @@ final class PlaceholderResolver {
     private final Map<String, String> fileValues = new HashMap<>();
     private final Map<String, String> relaxed = new HashMap<>();
 
-    /// `${segment}` in the replacement of `RewritePath` refers to such a group.
+    /// The names of all regex groups in the file. `${segment}` in a `RewritePath` replacement
+    /// refers to such a group.
     private final Set<String> namedGroups = new HashSet<>();
 
     private long expandedChars;
@@ -53,7 +55,7 @@ final class PlaceholderResolver {
         return resolve(text, 0, namedGroups);
     }
 
-    /// Fills a credential, in which no placeholder may remain.
+    /// Resolves a credential, in which no placeholder may remain.
     String resolveAll(String text) throws BadClauseException {
         return resolve(text, 0, Set.of());
     }

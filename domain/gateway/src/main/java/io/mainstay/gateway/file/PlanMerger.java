@@ -14,15 +14,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Adds a file's routes and settings to the present ones, for `route import --add`.
+/// Adds a file's routes and settings to the current plan, for `route import --add`.
 ///
-/// A route replaces the one with its id, a setting the one with its name, and default filters the
-/// present default filters. Nothing is replaced by accident, and no default guard is dropped.
+/// A route replaces the route with the same id, a setting replaces the setting with the same name,
+/// and default filters replace the current default filters. Nothing is replaced by accident, and no
+/// default access control filter is dropped.
 final class PlanMerger {
 
     private PlanMerger() {}
 
-    /// @param generatedIds those of `added` that the file does not contain
+    /// @param generatedIds the route ids in `added` that were generated because the file has none
     static RoutePlan merge(
             RoutePlan current, RoutePlan added, Set<String> generatedIds, FileDiagnostics diagnostics) {
         Map<String, RouteDefinition> routes = new LinkedHashMap<>();
@@ -67,7 +68,8 @@ final class PlanMerger {
         return added;
     }
 
-    /// A setting replaces its other spellings, and a list replaces the earlier list whole.
+    /// Merges settings. A setting replaces its other spellings, and a list replaces the whole
+    /// earlier list.
     private static SortedMap<String, String> settings(
             Map<String, String> current, Map<String, String> added) {
         Set<String> replaced =
@@ -78,7 +80,7 @@ final class PlanMerger {
         return settings;
     }
 
-    /// Returns a key as it is compared: relaxed, except for client names and path patterns.
+    /// Normalizes a key for comparison: relaxed, except for client names and path patterns.
     private static String settingName(String key) {
         String name = key.replaceFirst("\\[\\d+]$", "");
         int from = name.startsWith("clients.") ? name.lastIndexOf('.') : 0;

@@ -16,13 +16,13 @@ final class ProfileSelector {
 
     private static final int MAX_EXPRESSION_CHARS = 1_000;
 
-    /// Stand for a parenthesized expression that has been evaluated.
+    /// Markers that replace a parenthesized expression once it has been evaluated.
     private static final String TRUE = "\u0001";
 
     private static final String FALSE = "\u0002";
 
-    /// @param documents the active ones, in file order
-    /// @param profiles the active ones
+    /// @param documents the active documents, in file order
+    /// @param profiles the active profiles
     record Selection(List<List<PropertyEntry>> documents, List<String> profiles) {}
 
     private ProfileSelector() {}
@@ -39,7 +39,7 @@ final class ProfileSelector {
                 common.add(document);
             }
         }
-        // Without conditions, a profile that only Maven or the environment knows does no harm.
+        // If no document has a condition, a profile name that cannot be resolved here is harmless.
         FileDiagnostics profileDiagnostics = common.size() == documents.size() ? new FileDiagnostics() : diagnostics;
         PlaceholderResolver placeholders = new PlaceholderResolver(variables, common);
         PropertyNode base = PropertyNode.root(common, placeholders, profileDiagnostics);
@@ -59,7 +59,7 @@ final class ProfileSelector {
         return root.child("spring.config.activate.on-cloud-platform");
     }
 
-    /// Returns `on-profile`, or `spring.profiles` as Spring Boot had it before 2.4.
+    /// Returns `on-profile`, or `spring.profiles` as used before Spring Boot 2.4.
     private static PropertyNode condition(PropertyNode root) {
         PropertyNode legacy = root.child("spring.profiles");
         return legacy.hasValue() || legacy.child("0").exists()

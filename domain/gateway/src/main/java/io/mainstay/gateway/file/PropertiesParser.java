@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The properties of a `.properties` file with their lines; Spring's `#---` begins another document.
+/// Parses a `.properties` file into entries with line numbers. As in Spring, `#---` starts a new
+/// document.
 final class PropertiesParser {
 
     private static final Pattern SEPARATOR = Pattern.compile("[#!]---[ \\t\\f]*");
@@ -79,7 +80,7 @@ final class PropertiesParser {
         }
     }
 
-    /// An odd number of backslashes at the end.
+    /// Returns whether the line ends with an odd number of backslashes.
     private static boolean isContinued(String line) {
         int slashes = 0;
         while (slashes < line.length() && line.charAt(line.length() - 1 - slashes) == '\\') {

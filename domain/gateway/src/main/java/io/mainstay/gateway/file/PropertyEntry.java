@@ -1,14 +1,14 @@
 package io.mainstay.gateway.file;
 
-/// One property of a file.
+/// One flattened property of a route file.
 ///
-/// @param key flat, as Spring has it: `spring.cloud.gateway.routes[0].uri`
-/// @param value as Spring loads it: YAML's `on` is `true`
+/// @param key the flat key in Spring's notation: `spring.cloud.gateway.routes[0].uri`
+/// @param value the value as Spring loads it: YAML's `on` becomes `true`
 /// @param rawValue the value before that conversion
-/// @param line of the value, from 1
+/// @param line the 1-based line of the value
 record PropertyEntry(String key, String value, String rawValue, int line) {
 
-    /// Bounds the depth of a property, too.
+    /// Also bounds the nesting depth of a property.
     static final int MAX_KEY_CHARS = 2_000;
 
     static void checkKey(String key, int line) throws RouteFileException {

@@ -28,7 +28,7 @@ final class PropertyNode {
     private static final Pattern INDEX = Pattern.compile("\\d{1,9}");
     private static final Pattern SIMPLE = Pattern.compile("[\\w-]+");
 
-    /// @param offset in the entry's key, behind this property's name
+    /// @param offset the position in the entry's key just after this property's name
     private record Cursor(PropertyEntry entry, int document, int offset) {
         boolean isAtEnd() {
             return offset == entry.key().length();
@@ -40,7 +40,7 @@ final class PropertyNode {
     private final PlaceholderResolver placeholders;
     private final FileDiagnostics diagnostics;
 
-    /// The last document first; in file order within a document.
+    /// Ordered by document, last document first, and in file order within a document.
     private final List<Cursor> cursors = new ArrayList<>(2);
 
     private @Nullable Map<String, PropertyNode> byName;
@@ -56,7 +56,7 @@ final class PropertyNode {
     static PropertyNode root(List<List<PropertyEntry>> documents, PlaceholderResolver placeholders, FileDiagnostics diagnostics) {
         PropertyNode root = new PropertyNode("", false, placeholders, diagnostics);
         for (int document = documents.size() - 1; document >= 0; document--) {
-            // Of a repeated key the last value counts, at the position of the first.
+            // A repeated key keeps its first position and its last value.
             Map<String, PropertyEntry> distinct = new LinkedHashMap<>();
             documents.get(document).forEach(entry -> distinct.put(entry.key(), entry));
             for (PropertyEntry entry : distinct.values()) {
@@ -66,7 +66,7 @@ final class PropertyNode {
         return root;
     }
 
-    /// Returns a name as it is compared: its letters, digits and dots, in lower case.
+    /// Normalizes a name for comparison: keeps its letters, digits and dots, in lower case.
     static String uniform(String name) {
         StringBuilder uniform = new StringBuilder(name.length());
         for (int i = 0; i < name.length(); i++) {
@@ -91,7 +91,7 @@ final class PropertyNode {
         return !cursors.isEmpty();
     }
 
-    /// The whole name, as written.
+    /// The full name, as written.
     String key() {
         return exists()
                 ? cursors.getFirst().entry.key().substring(0, cursors.getFirst().offset)
@@ -225,7 +225,7 @@ final class PropertyNode {
         return resolve(entry, entry.value(), false);
     }
 
-    /// Returns the value without YAML's conversions and Maven's marks, for credentials.
+    /// Returns the value without YAML conversion or Maven token replacement, for credentials.
     String verbatim() {
         PropertyEntry entry = entry();
         return entry == null || entry.value().isEmpty()
@@ -268,7 +268,7 @@ final class PropertyNode {
         };
     }
 
-    /// Returns this property as the last document that mentions it has it.
+    /// Returns this property as defined by the last document that mentions it.
     PropertyNode lastDocument() {
         if (!exists() || cursors.getFirst().document == cursors.getLast().document) {
             return this;

@@ -1,12 +1,12 @@
 package io.mainstay.gateway.file;
 
-/// A file that cannot be read at all.
+/// Signals a route file that cannot be parsed at all.
 final class RouteFileException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final int line;
 
-    /// @param line from 1; 0: none in particular
+    /// @param line the 1-based line; 0 if the error has no particular line
     RouteFileException(int line, String message) {
         super(message);
         this.line = line;

@@ -2,7 +2,7 @@ package io.mainstay.gateway.file;
 
 import io.mainstay.gateway.plan.GatewayLimits;
 
-/// Bounds the memory that reading one file takes. The limits shrink with the heap, since a node
+/// Bounds the memory used to read one route file. The limits shrink with the heap, since a node
 /// exits when its heap is exhausted.
 final class RouteFileLimits {
 
@@ -10,17 +10,17 @@ final class RouteFileLimits {
 
     static final long MAX_BYTES = Math.min(GatewayLimits.MAX_FILE_BYTES, HEAP_BYTES / 32);
 
-    /// Properties, after aliases are expanded; a simple route has four.
+    /// The maximum number of properties after aliases are expanded; a simple route has four.
     static final long MAX_VALUES = Math.min(2_000_000, HEAP_BYTES / 3_500);
 
-    /// Keys and values, after aliases are expanded.
+    /// The maximum total length of keys and values after aliases are expanded.
     static final long MAX_CHARS = Math.min(64 << 20, HEAP_BYTES / 20);
 
     static final String ADVICE = "; if the heap is small, a larger heap raises this limit";
 
     private RouteFileLimits() {}
 
-    /// Returns what a value counts towards [#MAX_CHARS]. Each comma may become a string.
+    /// Returns the cost of a value towards [#MAX_CHARS]. Each comma may produce another string.
     static long chars(String value) {
         return value.length() + 40 * value.chars().filter(c -> c == ',').count();
     }

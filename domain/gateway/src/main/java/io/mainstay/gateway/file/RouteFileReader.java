@@ -22,27 +22,27 @@ import java.util.SortedMap;
 /// Reads a route file of Spring Cloud Gateway or Zuul: an application's whole `application.yml` or
 /// `.properties`, or a JSON list of route definitions.
 ///
-/// A key that affects where a request goes, or who may send it, is honoured or rejects the file.
+/// A key that affects routing or access is either honoured or causes the file to be rejected.
 public final class RouteFileReader {
 
     private RouteFileReader() {}
 
-    /// Something to say about a file.
+    /// An error or warning about a route file.
     ///
-    /// @param line from 1; 0: none in particular
+    /// @param line the 1-based line; 0 if the message has no particular line
     public record Diagnostic(int line, String message) {
 
-        /// As compilers write it.
+        /// Formats the message as `file:line: message`, like a compiler.
         public String format(String file) {
             return line == 0 ? file + ": " + message : file + ":" + line + ": " + message;
         }
     }
 
-    /// @param plan empty if there are problems
-    /// @param problems why the file cannot be used, in the order of its lines
-    /// @param notes what has no effect here, or not the one that one might expect
-    /// @param profiles the active ones
-    /// @param routesInFile the number of routes without those that the file is added to
+    /// @param plan the routes; empty if there are problems
+    /// @param problems the errors that make the file unusable, in line order
+    /// @param notes warnings about keys that have no effect here, or an unexpected one
+    /// @param profiles the active profiles
+    /// @param routesInFile the number of routes in the file, excluding those of the base plan
     public record ReadResult(
             RoutePlan plan,
             List<Diagnostic> problems,
@@ -50,8 +50,8 @@ public final class RouteFileReader {
             List<String> profiles,
             int routesInFile) {}
 
-    /// @param name of the file: how it ends says what it is
-    /// @param variables for `${NAME}`; `spring.profiles.active` selects profiles
+    /// @param name the file name, whose extension determines the format
+    /// @param variables the values for `${NAME}`; `spring.profiles.active` selects profiles
     public static ReadResult read(String name, byte[] bytes, Map<String, String> variables) {
         return read(name, bytes, variables, null);
     }
@@ -101,7 +101,8 @@ public final class RouteFileReader {
         SpringRouteBinder spring = new SpringRouteBinder(root, diagnostics);
         ServerListBinder servers = new ServerListBinder(root, diagnostics);
         List<RouteDefinition> routes = new ArrayList<>(spring.routes());
-        // A file that is added exposes the registry only if it says which services to leave out.
+        // A file imported with `--add` exposes registered services only if it lists the services to
+        // ignore.
         boolean discovers =
                 routes.isEmpty()
                         && (base == null
@@ -145,7 +146,7 @@ public final class RouteFileReader {
                 problems.isEmpty() ? routes.size() : 0);
     }
 
-    /// Spring allows one id for several routes; here an id names one route.
+    /// Spring allows several routes to share an id; here ids are unique.
     private static void renameDuplicates(List<RouteDefinition> routes, FileDiagnostics diagnostics) {
         Set<String> usedIds = new HashSet<>();
         routes.forEach(route -> usedIds.add(route.id()));

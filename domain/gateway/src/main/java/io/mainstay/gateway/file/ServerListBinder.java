@@ -32,7 +32,7 @@ final class ServerListBinder {
                 .toList();
     }
 
-    /// Returns a service's Ribbon key, or else the one for all services.
+    /// Returns a service's Ribbon key, or else the global one.
     PropertyNode ribbon(String service, String key) {
         PropertyNode serviceKey = root.child(service).child("ribbon").child(key);
         return serviceKey.exists() ? serviceKey : root.child("ribbon").child(key);
@@ -65,7 +65,8 @@ final class ServerListBinder {
         return name.matches("niwsserverlistfilterclassname|.*vipaddress.*");
     }
 
-    /// Returns the addresses listed for a service; none means that the registry has them.
+    /// Returns the addresses listed for a service; an empty list means that the registry provides
+    /// them.
     List<String> serversOf(String service) {
         List<String> servers = new ArrayList<>();
         PropertyNode listed = ribbon(service, "listOfServers");
@@ -115,7 +116,8 @@ final class ServerListBinder {
                         metadata));
     }
 
-    /// Spring's locator would create routes for listed services; this one knows the registry only.
+    /// Spring's discovery locator would create routes for listed services; ours only uses the
+    /// registry.
     void rejectWithLocator() {
         if (!simple.values().isEmpty()) {
             diagnostics.unsupported(

@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Binds the routes and default filters of Spring Cloud Gateway, under any prefix it has had.
+/// Binds the routes and default filters of Spring Cloud Gateway, under any of its current or former
+/// prefixes.
 final class SpringRouteBinder {
 
     static final List<String> PREFIXES =
@@ -51,7 +52,8 @@ final class SpringRouteBinder {
     }
 
     List<RouteDefinition> routes() {
-        // A file that is a bare list holds route definitions, as Nacos and the actuator have them.
+        // A file that is a bare list holds route definitions, in the format of Nacos and the
+        // actuator.
         boolean bare = root.child("0").child("uri").exists() && root.child("0").isBracketed();
         PropertyNode prefixed = underOnePrefix("routes");
         if (bare && prefixed.exists()) {
@@ -104,7 +106,8 @@ final class SpringRouteBinder {
         return found;
     }
 
-    /// The prefix `spring.cloud.gateway.routes` is that of versions before 5, whose default differs.
+    /// The prefix `spring.cloud.gateway.routes` belongs to versions before 5, which matched a
+    /// trailing slash by default.
     private void noteTrailingSlash(List<RouteDefinition> routes) {
         routes.stream()
                 .flatMap(route -> route.predicates().stream())
@@ -185,7 +188,8 @@ final class SpringRouteBinder {
                         metadata(route.child("metadata"))));
     }
 
-    /// Switches are stored as `true` or `false`, whichever of Spring's spellings the file has.
+    /// Boolean flags are stored as `true` or `false`, whichever of Spring's spellings the file
+    /// uses.
     private TreeMap<String, String> metadata(PropertyNode metadata) {
         TreeMap<String, String> values = new TreeMap<>(map(metadata));
         metadata.leaves()
@@ -198,7 +202,7 @@ final class SpringRouteBinder {
         return values;
     }
 
-    /// Drops a path with `{variables}`: it is no valid URI, and Spring ignores a route's path.
+    /// Drops a path with `{variables}`: it is not a valid URI, and Spring ignores a route's path.
     private String withoutTemplate(String uri, int line) {
         Matcher matcher = TEMPLATE.matcher(uri);
         if (!matcher.matches()) {
@@ -262,7 +266,8 @@ final class SpringRouteBinder {
         return WITH_BEANS.contains(clause.name());
     }
 
-    /// Spring evaluates an argument `#{...}`. Only the names of beans in limits have a meaning here.
+    /// Spring evaluates `#{...}` arguments as SpEL. Only bean names in rate limit arguments are
+    /// supported here.
     private void rejectExpressions(Clause clause) {
         if (!takesBeans(clause)
                 && clause.args().values().stream().anyMatch(arg -> arg.strip().startsWith("#{"))) {
@@ -273,8 +278,8 @@ final class SpringRouteBinder {
         }
     }
 
-    /// Splits a list that is written as one value. Spring splits at every comma, and fails on a
-    /// part that is no clause; here that part stays an argument of the clause before it.
+    /// Splits a list that is written as one value. Spring splits at every comma and fails on a part
+    /// that is not a clause; here such a part stays an argument of the preceding clause.
     private static List<String> split(String list) {
         List<StringBuilder> clauses = new ArrayList<>();
         // After this filter, an argument looks like the name of a custom filter.
@@ -304,7 +309,7 @@ final class SpringRouteBinder {
         if (clause.name().equals("CircuitBreaker")
                 && clause.args().values().stream().anyMatch(arg -> arg.contains("="))) {
             LinkedHashMap<String, String> args = new LinkedHashMap<>(clause.args());
-            // Spring takes it for a relative path, which no request can reach.
+            // Spring treats this as a relative path, which no request can reach.
             boolean dropped =
                     args.size() == 2 && args.lastEntry().getValue().matches("fallbackUri=[^:]*");
             if (dropped) {

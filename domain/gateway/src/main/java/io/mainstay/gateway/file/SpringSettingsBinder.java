@@ -9,12 +9,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Binds the settings below Spring Cloud Gateway's prefixes, and those of Spring that the gateway
-/// implements.
+/// Binds the settings under Spring Cloud Gateway's prefixes, and the Spring settings that the
+/// gateway implements.
 ///
-/// A key is implemented, or is known to affect neither routing nor access, or rejects the file. An
-/// unknown key rejects it, too. Patterns match [uniform][PropertyNode#uniform] names without
-/// indexes.
+/// A key is accepted only if it is implemented or is known to affect neither routing nor access.
+/// Any other key, including an unknown one, rejects the file. Patterns match
+/// [uniform][PropertyNode#uniform] names without indexes.
 final class SpringSettingsBinder {
 
     static final String LOCATOR = "discovery.locator.enabled";
@@ -52,13 +52,13 @@ final class SpringSettingsBinder {
                             + "|useframeworkretryfilter|loadbalancer\\.use404"
                             + "|discovery\\.locator\\.routeidprefix|redisratelimiter\\.\\w+header");
 
-    /// Switches that are on by default and cannot be turned off here.
+    /// Flags that are on by default and cannot be turned off here.
     private static final Pattern ALWAYS_ON =
             Pattern.compile(
                     "enabled|globalfilter\\.\\w+\\.enabled|weightcalculatorfilter\\.enabled"
                             + "|predicate\\.host\\.includeport");
 
-    /// Children of a prefix that are bound on their own.
+    /// Children of a prefix that are bound separately.
     private static final Pattern BOUND_ELSEWHERE =
             Pattern.compile("routes|routesmap|defaultfilters|clients|apiversion|version");
 

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// Flattens a YAML or JSON file to properties, as Spring Boot does. No tag creates an object.
-/// Depth and size are bounded, also after aliases are expanded.
+/// Flattens a YAML or JSON file to properties, as Spring Boot does. Tags never instantiate objects.
+/// Depth and size are bounded, including after alias expansion.
 final class YamlFlattener {
 
     /// YAML reserves `@`, with which Maven's `@name@` begins. A private-use character replaces it
@@ -46,8 +46,8 @@ final class YamlFlattener {
         LoadSettings settings =
                 LoadSettings.builder()
                         .setCodePointLimit(Integer.MAX_VALUE)
-                        // The reader copies all of a token at each refill: few refills keep that
-                        // linear.
+                        // The reader copies the whole current token on each refill. Few refills
+                        // keep parsing time linear.
                         .setBufferSize(Math.max(1_024, text.length() / 16))
                         .build();
         YamlFlattener file = new YamlFlattener(text.indexOf(MASK) < 0);

@@ -17,14 +17,15 @@ import java.util.Map;
 
 /// Builds the documents of a YAML file from the parser's events, with bounded depth and size.
 ///
-/// SnakeYAML's own nodes keep two marks each, and through them the parser's buffers, which takes
+/// SnakeYAML's own nodes each retain two marks, and through them the parser's buffers, which takes
 /// several times the memory.
 final class YamlTree {
 
     static final int MAX_DEPTH = 50;
     static final String TOO_DEEP = "the file is nested more than 50 levels deep";
 
-    /// An alias is the node of its anchor, so nodes may form cycles: never compare or print them.
+    /// An alias resolves to the node of its anchor, so nodes may form cycles: never compare or
+    /// print them.
     sealed interface Node {
         int line();
     }
@@ -34,7 +35,7 @@ final class YamlTree {
 
     record Sequence(List<Node> elements, int line) implements Node {}
 
-    /// @param pairs keys and values in turn
+    /// @param pairs alternating keys and values
     record Mapping(List<Node> pairs, int line) implements Node {}
 
     private final Parser parser;
@@ -59,7 +60,8 @@ final class YamlTree {
 
     private Node node(NodeEvent event, int depth) throws RouteFileException {
         int line = event.getStartMark().map(Mark::getLine).orElse(-1) + 1;
-        // A value has a key and a share of its collections.
+        // Allows four nodes per value: the value, its key and its share of the enclosing
+        // collections.
         RouteFileLimits.check(++nodes / 4, 0, line);
         if (event instanceof AliasEvent alias) {
             Node anchored = anchors.get(alias.getAlias().getValue());

@@ -15,10 +15,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Translates Zuul's keys to routes, and notes what each route became.
+/// Translates Zuul's keys to routes, and adds a note with the result for each route.
 ///
 /// The order is Zuul's: ignored patterns, the routes of the file, a route for each registered
-/// service, and last the route for `/**`.
+/// service, and finally the route for `/**`.
 final class ZuulRouteBinder {
 
     private static final List<String> DEFAULT_SENSITIVE =
@@ -46,7 +46,7 @@ final class ZuulRouteBinder {
     private final ServerListBinder servers;
     private final FileDiagnostics diagnostics;
 
-    /// Empty, or with a slash at its start and none at its end.
+    /// Either empty, or with a leading slash and no trailing slash.
     private final String prefix;
 
     ZuulRouteBinder(PropertyNode root, ServerListBinder servers, FileDiagnostics diagnostics) {
@@ -57,9 +57,9 @@ final class ZuulRouteBinder {
         this.prefix = withoutTrailingSlash(absolute(zuul.child("prefix").text("")));
     }
 
-    /// @param settings receives those of the routes to registered services
-    /// @param discovers whether registered services get routes. Zuul keys left over from a migration
-    ///     to Spring Cloud Gateway must not expose every service
+    /// @param settings receives the settings for the routes to registered services
+    /// @param discovers whether registered services get routes. Zuul keys left over from a
+    ///     migration to Spring Cloud Gateway must not expose every service
     List<RouteDefinition> bind(SortedMap<String, String> settings, boolean discovers) {
         if (zuul.values().isEmpty() && !zuul.child("sensitive-headers").exists()) {
             return List.of();
@@ -99,7 +99,7 @@ final class ZuulRouteBinder {
         }
     }
 
-    /// `zuul.NAME.pre.disable: true` turns a filter of the application off, and none runs here.
+    /// `zuul.NAME.pre.disable: true` disables an application filter. Those never run here anyway.
     private static boolean isDisabledFilter(PropertyNode filter) {
         return !PropertyNode.uniform(filter.name())
                         .matches("routes|predecorationfilter|sendresponsefilter")

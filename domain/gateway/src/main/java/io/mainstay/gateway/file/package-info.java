@@ -1,5 +1,5 @@
-/// Route files as people have them: Spring Cloud Gateway's, in YAML and as properties. Start with
-/// [RouteFileReader].
+/// Imports existing Spring Cloud Gateway and Zuul route files, in YAML or properties format. Start
+/// with [RouteFileReader].
 @NullMarked
 package io.mainstay.gateway.file;
 

@@ -13,10 +13,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// `RequireRole` (one of them), `RequireScope` (all of them), `RequireClaim=name, regexp`: which of
-/// the known callers may use a route. Stands behind what proves who they are.
+/// Authorizes an authenticated caller for a route: `RequireRole` (any of the roles), `RequireScope`
+/// (all of the scopes) or `RequireClaim=name, regexp`. Must follow the filter that authenticates
+/// the caller.
 ///
-/// @param requirement what one who may not does not have, for people
+/// @param requirement the required role, scope or claim, for the error message
 record AuthorizationFilter(Predicate<Caller> isAllowed, String requirement) implements RouteFilter {
 
     static AuthorizationFilter of(Clause clause) throws BadClauseException {

@@ -19,16 +19,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
-/// What is changed in a body. Immutable.
+/// An edit to a request or response body. Immutable.
 sealed interface BodyEdit {
 
-    /// Whether the change applies to the content type in that head.
+    /// Returns whether the edit applies to the content type in these headers.
     boolean appliesTo(HeaderFields headers);
 
-    /// `null`: it is not what its head says.
+    /// Returns the edited body, or `null` if the body does not match its declared content type.
     byte @Nullable [] apply(FilterContext context, byte[] body);
 
-    /// `RewriteRequestBody=regexp, replacement`, `SetRequestBodyField=customer.id, {caller}`, `RemoveRequestBodyField=customer.id`; the same of responses.
+    /// Parses `RewriteRequestBody=regexp, replacement`, `SetRequestBodyField=customer.id,
+    /// {caller}`, `RemoveRequestBodyField=customer.id`, or their response counterparts.
     static BodyEdit of(Clause clause) throws BadClauseException {
         if (clause.name().startsWith("Rewrite")) {
             ClauseArguments args = ClauseArguments.of(clause, "regexp", "replacement");
@@ -50,7 +51,7 @@ sealed interface BodyEdit {
         return new JsonFieldEdit(path, value);
     }
 
-    /// Whether a body is compressed, and so cannot be changed.
+    /// Returns whether a body is compressed and therefore cannot be edited.
     static boolean isEncoded(HeaderFields headers) {
         return !headers.listValues("content-encoding").stream().allMatch("identity"::equalsIgnoreCase);
     }
@@ -60,8 +61,8 @@ sealed interface BodyEdit {
         return type == null ? "" : type.toLowerCase(Locale.ROOT).replaceAll("\\s*;.*", "");
     }
 
-    /// Text in UTF-8. Any other body is read as ISO-8859-1, which preserves all bytes outside the
-    /// matches, so that one invalid byte does not turn the filter off.
+    /// Rewrites UTF-8 text. Any other body is read as ISO-8859-1, which preserves all bytes outside
+    /// the matches, so that one invalid byte does not disable the filter.
     record RegexRewrite(RegexReplacement replacement) implements BodyEdit {
 
         @Override
@@ -88,10 +89,11 @@ sealed interface BodyEdit {
         }
     }
 
-    /// One field of a JSON object.
+    /// Sets or removes one field of a JSON object.
     ///
-    /// @param path names of the objects around it, and its own
-    /// @param value a number, `true`, an object and so on become what they are, everything else text; `null`: the field goes
+    /// @param path the names of the enclosing objects, followed by the field's name
+    /// @param value the new value: valid JSON (a number, `true`, an object) keeps its type, and
+    ///     anything else becomes a string; `null` removes the field
     record JsonFieldEdit(List<String> path, @Nullable VariableTemplate value) implements BodyEdit {
 
         private static final JsonMapper MAPPER = JsonMapper.builder().build();
@@ -133,14 +135,15 @@ sealed interface BodyEdit {
             }
         }
 
-        /// What a client or token said stays text, whatever it looks like.
+        /// A value that comes from a client or token is always a string, even if it looks like
+        /// JSON.
         private static JsonNode toJsonNode(VariableTemplate value, FilterContext context) {
             String text = value.toBodyText(context.request().variables());
             if (value.isLiteral()) {
                 try {
                     return MAPPER.readTree(text);
                 } catch (JacksonException notJson) {
-                    // Then it is text.
+                    // Not JSON: use it as a string.
                 }
             }
             return MAPPER.getNodeFactory().stringNode(text);

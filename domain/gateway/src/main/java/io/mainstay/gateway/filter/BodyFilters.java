@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 
-/// Filters that change bodies without code: see [BodyEdit#of].
+/// Creates the declarative filters that edit bodies. See [BodyEdit#of].
 final class BodyFilters {
 
-    /// Of a request that is changed; it is held back until it is here.
+    /// The maximum size of an edited request body. The request waits until its body is fully
+    /// buffered.
     private static final int MAX_REQUEST_BODY_BYTES = 1 << 20;
 
     private BodyFilters() {}

@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 
-/// `Bulkhead=20, 100, 500ms`: so many requests are under way to the service at once, so many more wait, so long at most. A slow service takes no more than that from the
+/// The `Bulkhead=20, 100, 500ms` filter: limits the number of in-flight requests to the service,
+/// the number of waiting requests, and the wait time. A slow service therefore cannot starve the
 /// others.
 ///
-/// @param name routes with the same one share the places
+/// @param name routes with the same name share the permits
 public record BulkheadFilter(String name, int maxConcurrent, int maxWaiting, long waitMs) implements RouteFilter {
 
     static BulkheadFilter of(Clause clause, String routeId) throws BadClauseException {
@@ -29,7 +30,7 @@ public record BulkheadFilter(String name, int maxConcurrent, int maxWaiting, lon
     @Override
     public @Nullable DirectResponse before(FilterContext context) {
         BulkheadRegistry bulkheads = context.services().bulkheads();
-        @SuppressWarnings("unchecked") // nobody else keeps something for this filter
+        @SuppressWarnings("unchecked") // only this filter stores state under this key
         CompletableFuture<Boolean> permit = (CompletableFuture<Boolean>) context.state(this);
         if (permit == null) {
             CompletableFuture<Boolean> acquisition = bulkheads.acquire(name, maxConcurrent, maxWaiting, waitMs);

@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// The bulkheads of this node: how many requests may be under way in each, and who waits for a place. Thread-safe; no call blocks.
+/// Tracks this node's bulkheads: the in-flight requests of each, and the requests that wait for a
+/// permit. Thread-safe; no call blocks.
 public final class BulkheadRegistry {
 
     private static final class Bulkhead {
@@ -17,13 +18,13 @@ public final class BulkheadRegistry {
 
     private final Map<String, Bulkhead> bulkheads = new ConcurrentHashMap<>();
 
-    /// Asks for a place.
+    /// Requests a permit.
     ///
-    /// @param maxConcurrent inside at once
-    /// @param maxWaiting how many may wait
-    /// @param waitMs at most
-    /// @return whether there was one; who got one gives it back by [#release]. Completing it with
-    ///     `false` ends the wait
+    /// @param maxConcurrent the maximum number of in-flight requests
+    /// @param maxWaiting the maximum number of waiting requests
+    /// @param waitMs the maximum time to wait
+    /// @return whether a permit was granted, which the holder must return with [#release].
+    ///     Completing the future with `false` cancels the wait
     CompletableFuture<Boolean> acquire(String name, int maxConcurrent, int maxWaiting, long waitMs) {
         Bulkhead bulkhead = bulkheads.computeIfAbsent(name, _ -> new Bulkhead());
         CompletableFuture<Boolean> permit = new CompletableFuture<>();
@@ -55,7 +56,7 @@ public final class BulkheadRegistry {
                     return;
                 }
             }
-            // Outside of the lock: whoever waits goes on within this call.
+            // Complete outside the lock: the waiting request resumes within this call.
             if (next.complete(true)) {
                 return;
             }

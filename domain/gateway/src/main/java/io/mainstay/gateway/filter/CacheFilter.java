@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// `LocalResponseCache`: answers to GET are kept in memory and given again, separately for each
+/// The `LocalResponseCache` filter: caches responses to GET requests in memory, separately for each
 /// [CacheKey].
 ///
-/// @param ttlMs how long an answer is good
-/// @param staleMs how much longer it is given where the service has none; 0: never
-/// @param maxBytes that the route's answers may take together
+/// @param ttlMs how long a response stays fresh
+/// @param staleMs how much longer a stale response is served if the service fails; 0 for never
+/// @param maxBytes the maximum total size of the route's cached responses
 public record CacheFilter(long ttlMs, long staleMs, long maxBytes) implements RouteFilter {
 
     private static final String SETTINGS = "filter.local-response-cache.";
@@ -42,7 +42,7 @@ public record CacheFilter(long ttlMs, long staleMs, long maxBytes) implements Ro
         return new CacheFilter(ttl, stale, bytes);
     }
 
-    /// Whether an answer that is kept may be given.
+    /// Returns whether the request may be served from the cache.
     public static boolean isCacheableRequest(GatewayRequest request) {
         return request.method().equals("GET")
                 && !request.fields().has("content-length")
@@ -52,7 +52,7 @@ public record CacheFilter(long ttlMs, long staleMs, long maxBytes) implements Ro
                 && !hasCacheDirective(request.fields(), "no-store", "private");
     }
 
-    /// Whether the client wants to know what the service says now.
+    /// Returns whether the client demands a fresh response from the service.
     public static boolean requestsRevalidation(GatewayRequest request) {
         return hasCacheDirective(request.fields(), "no-cache", "max-age=0");
     }
@@ -70,9 +70,9 @@ public record CacheFilter(long ttlMs, long staleMs, long maxBytes) implements Ro
                 .anyMatch(directive -> directive.equals(one) || directive.equals(other));
     }
 
-    /// Says how long the answer stays good.
+    /// Sets `max-age` to the time for which the response stays fresh.
     ///
-    /// @param ageMs since it came from the service
+    /// @param ageMs the time since the response was received from the service
     public void setMaxAge(GatewayResponse response, long ageMs) {
         long seconds = Math.max(0, (ttlMs - ageMs) / 1_000);
         List<String> directives =

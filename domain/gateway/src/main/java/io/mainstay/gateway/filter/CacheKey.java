@@ -22,7 +22,7 @@ public final class CacheKey {
     private final StringBuilder callers = new StringBuilder();
     private HeaderFields filteredHeaders = new HeaderFields();
 
-    /// @param request before any filter has changed it
+    /// @param request the request before any filter has changed it
     public CacheKey(GatewayRequest request) {
         originalHeaders = request.fields().copy();
         address = new StringBuilder(request.host()).append(request.target());
@@ -34,9 +34,9 @@ public final class CacheKey {
         }
     }
 
-    /// Adds what a route's filters made of the request. A forward or fallback adds another route.
+    /// Adds the request as modified by a route's filters. A forward or fallback adds another route.
     ///
-    /// @param target where that route sends the request
+    /// @param target the URL that this route sends the request to
     public void addRoute(FilterContext context, TargetUrl target) {
         filteredHeaders = context.request().fields().copy();
         address.append('\n').append(target).append(' ').append(context.request().target());

@@ -11,18 +11,20 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// `CircuitBreaker`: after too many failures nobody is asked for a while, and another path answers.
-/// The figures are those of resilience4j, and its settings are read.
+/// The `CircuitBreaker` filter: after too many failures it stops calling the service for a while,
+/// and a fallback path responds instead. It reads Resilience4j's settings and has the same
+/// defaults.
 ///
-/// @param name those of one name share one state
-/// @param fallback path that a route of the gateway answers; `null`: the failure is told
-/// @param statuses answers that count as failures
-/// @param windowSize how many of the last calls are looked at
-/// @param minCalls calls before anything is judged
-/// @param failurePercent above it the breaker opens
-/// @param openMs how long nobody is asked
-/// @param halfOpenCalls calls that are let through then, to see
-/// @param timeoutMs a call that takes longer has failed; 0: for ever
+/// @param name circuit breakers with the same name share their state
+/// @param fallback the gateway path that serves the fallback; `null` to return the error to the
+///     client
+/// @param statuses the response statuses that count as failures
+/// @param windowSize the number of recent calls in the sliding window
+/// @param minCalls the number of calls needed before the failure rate is evaluated
+/// @param failurePercent the failure rate above which the breaker opens
+/// @param openMs how long the breaker stays open
+/// @param halfOpenCalls the number of trial calls allowed in the half-open state
+/// @param timeoutMs the time after which a call counts as failed; 0 for no timeout
 public record CircuitBreakerFilter(
         String name,
         @Nullable VariableTemplate fallback,
@@ -114,7 +116,7 @@ public record CircuitBreakerFilter(
                 return number;
             }
         } catch (NumberFormatException notANumber) {
-            // Refused below, as one out of range.
+            // Rejected below, like a value that is out of range.
         }
         throw new BadClauseException(
                 "%s of circuit breaker %s is '%s', allowed: %.0f to %.0f"
@@ -141,7 +143,8 @@ public record CircuitBreakerFilter(
                 && halfOpenCalls == other.halfOpenCalls;
     }
 
-    /// The path that answers instead, for a request whose patterns captured `variables`.
+    /// Returns the fallback path with the captured `variables` filled in, or `null` if there is no
+    /// fallback.
     public @Nullable String fallbackPath(Map<String, String> variables) {
         return fallback == null ? null : fallback.toPath(variables);
     }

@@ -16,18 +16,19 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// `RequireClient`: only clients that the routes name go on. They prove who they are by an API key,
-/// by name and password (`Basic`), by a signature, or by a certificate.
+/// The `RequireClient` filter: admits only the clients configured in the plan. A client
+/// authenticates with an API key, HTTP Basic, a request signature or a certificate.
 ///
-/// @param methods of `key`, `basic`, `signature`, `certificate`: one of them is enough
-/// @param header that has the key
-/// @param query parameter that may have it; empty: none
+/// @param methods the accepted methods among `key`, `basic`, `signature` and `certificate`; one is
+///     enough
+/// @param header the header that carries the API key
+/// @param query the query parameter that may carry the API key; empty for none
 record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, String header, String query)
         implements RouteFilter {
 
     private static final List<String> METHODS = List.of("key", "basic", "signature", "certificate");
 
-    /// Of a signed body: it must be here before anything of it goes on.
+    /// The maximum size of a signed body, which is fully buffered before any of it is forwarded.
     private static final int MAX_SIGNED_BODY_BYTES = 1 << 20;
 
     static ClientAuthFilter of(Clause clause, PlanSettings settings) throws BadClauseException {
@@ -139,7 +140,7 @@ record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, Str
 
     private DirectResponse reject(FilterContext context, String code, String message) {
         DirectResponse response = DirectResponse.error(401, code, message, context.routeId());
-        // A browser asks for name and password then.
+        // A Basic challenge makes browsers prompt for a user name and password.
         return response.withHeader(
                 "WWW-Authenticate",
                 methods.contains("basic")

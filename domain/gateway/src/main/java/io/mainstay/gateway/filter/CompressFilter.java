@@ -10,11 +10,11 @@ import io.mainstay.gateway.plan.Clause;
 import java.util.List;
 import java.util.Locale;
 
-/// `Compress`: answers that are text go to clients as gzip, if they take that and the service has
-/// not packed them itself.
+/// The `Compress` filter: gzips text responses if the client accepts gzip and the service has not
+/// already compressed them.
 ///
-/// @param minBytes shorter ones stay as they are
-/// @param types of content, by how they begin; empty: the usual texts
+/// @param minBytes shorter responses are not compressed
+/// @param types the content type prefixes to compress; empty for the common text types
 public record CompressFilter(long minBytes, List<String> types) implements RouteFilter {
 
     private static final String TEXT_TYPES =
@@ -29,7 +29,7 @@ public record CompressFilter(long minBytes, List<String> types) implements Route
         return new CompressFilter(min, types);
     }
 
-    /// @param length of the body; negative: not known yet
+    /// @param length the body length; negative if it is not known yet
     public boolean shouldCompress(GatewayRequest request, GatewayResponse response, long length) {
         HeaderFields fields = response.fields();
         String type = fields.first("content-type");
@@ -46,7 +46,6 @@ public record CompressFilter(long minBytes, List<String> types) implements Route
         return types.isEmpty() ? mediaType.matches(TEXT_TYPES) : types.stream().anyMatch(mediaType::startsWith);
     }
 
-    /// Whether the client takes gzip.
     public static boolean acceptsGzip(GatewayRequest request) {
         for (String encoding : request.fields().listValues("accept-encoding")) {
             String normalized = encoding.toLowerCase(Locale.ROOT).replace(" ", "");
@@ -57,7 +56,7 @@ public record CompressFilter(long minBytes, List<String> types) implements Route
         return false;
     }
 
-    /// Says in the head that the body is packed.
+    /// Updates the response headers for a gzipped body.
     public static void markCompressed(GatewayResponse response) {
         HeaderFields fields = response.fields();
         fields.remove("content-length");
@@ -65,7 +64,7 @@ public record CompressFilter(long minBytes, List<String> types) implements Route
         fields.add("Content-Encoding", "gzip");
         String tag = fields.first("etag");
         if (tag != null && tag.startsWith("\"")) {
-            // The same content in other bytes.
+            // The content is the same but the bytes differ, so the ETag becomes weak.
             fields.set("ETag", "W/" + tag);
         }
     }

@@ -4,20 +4,20 @@ import io.mainstay.gateway.http.HeaderFields;
 
 import java.nio.charset.StandardCharsets;
 
-/// What the gateway itself answers instead of passing a request on.
+/// A response that the gateway sends itself instead of forwarding the request.
 ///
-/// @param fields beside those that frame the body
-/// @param body UTF-8
+/// @param fields the headers, excluding those that frame the body
+/// @param body the body, in UTF-8
 public record DirectResponse(int status, HeaderFields fields, byte[] body) {
 
     public static DirectResponse of(int status) {
         return new DirectResponse(status, new HeaderFields(), new byte[0]);
     }
 
-    /// One that says why, as JSON.
+    /// Creates an error response with a JSON body.
     ///
-    /// @param code for programs
-    /// @param routeId empty: there is none
+    /// @param code the machine-readable error code
+    /// @param routeId empty if there is no route
     public static DirectResponse error(int status, String code, String message, String routeId) {
         String route = routeId.isEmpty() ? "" : ",\"route\":" + JsonStrings.quote(routeId);
         String body =

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// One request on its way through the filters of its route. Owned by its connection's event loop.
+/// The state of one request as it passes through the filters of its route. Owned by the
+/// connection's event loop.
 public final class FilterContext {
 
     private final GatewayRequest request;
@@ -43,19 +44,21 @@ public final class FilterContext {
         this.body = body;
     }
 
-    /// For a filter that cannot decide yet: it returns `null`, and is asked once more when that is done, whatever came of it.
+    /// Suspends the filter chain until the future completes, normally or not. The calling filter
+    /// returns `null` and is then invoked again.
     void await(CompletableFuture<?> value) {
         awaited = value;
     }
 
-    /// What the filter that was asked last waits for; `null`: nothing, so the next one is asked.
+    /// Returns and clears the future that the last invoked filter waits for. `null` means that the
+    /// next filter can run.
     public @Nullable CompletableFuture<?> takeAwaited() {
         CompletableFuture<?> value = awaited;
         awaited = null;
         return value;
     }
 
-    /// Runs `value` when the request leaves its route, however that comes about.
+    /// Registers an action to run when the request leaves its route, for whatever reason.
     void onEnd(Runnable value) {
         if (endActions == null) {
             endActions = new ArrayList<>(2);
@@ -63,7 +66,7 @@ public final class FilterContext {
         endActions.add(value);
     }
 
-    /// The request leaves its route.
+    /// Runs the registered end actions. Called when the request leaves its route.
     public void end() {
         List<Runnable> actions = endActions;
         endActions = null;
@@ -80,24 +83,26 @@ public final class FilterContext {
         claim = pendingClaim;
     }
 
-    /// Who must hear of the answer; `null`: nobody. Once only: it is the asker's to tell then.
+    /// Returns and clears the recorder that needs the response, or `null`. The caller must then
+    /// notify it.
     public @Nullable IdempotencyRecorder takeRecorder() {
         IdempotencyRecorder newRecorder = recorder;
         recorder = null;
         return newRecorder;
     }
 
-    /// Whether somebody waits for the answer, also if the client is gone.
+    /// Returns whether a recorder needs the response, even if the client has disconnected.
     public boolean hasRecorder() {
         return recorder != null;
     }
 
-    /// @param newRecorder `null`: nobody
+    /// @param newRecorder `null` for none
     public void recorder(@Nullable IdempotencyRecorder newRecorder) {
         recorder = newRecorder;
     }
 
-    /// Where a copy of the request goes; `null`: nowhere. Its body is here as a whole then.
+    /// Returns the URL to mirror the request to, or `null`. If it is set, the body is fully
+    /// buffered.
     public @Nullable TargetUrl mirrorTarget() {
         return mirrorTarget;
     }
@@ -106,7 +111,7 @@ public final class FilterContext {
         mirrorTarget = url;
     }
 
-    /// Returns `null` until the request has passed all filters, and if no route has a cache.
+    /// Returns `null` until the request has passed all filters, or if no route has a cache.
     public @Nullable CacheKey cacheKey() {
         return cacheKey;
     }
@@ -115,7 +120,7 @@ public final class FilterContext {
         cacheKey = key;
     }
 
-    /// Whether no other rate limiter has seen the request on this route.
+    /// Returns whether this is the first rate limiter to see the request on this route.
     boolean isFirstLimiter(RouteFilter limiter) {
         if (firstLimiter == null) {
             firstLimiter = limiter;
@@ -123,8 +128,8 @@ public final class FilterContext {
         return limiter.equals(firstLimiter);
     }
 
-    /// Returns a key prefix for a filter's counters. Filters of one kind on a route each get their
-    /// own, by their order, so each must call this once for a request.
+    /// Returns a key prefix for a filter's counters. Filters of the same kind on a route get
+    /// separate prefixes by their order, so each must call this exactly once per request.
     String nextCounter(String kind) {
         if (counters == null) {
             counters = new HashMap<>(4);
@@ -148,23 +153,23 @@ public final class FilterContext {
         return services;
     }
 
-    /// Who sends the request, as far as a filter has proven it.
+    /// Returns the caller that a filter has authenticated, or the anonymous caller.
     public Caller caller() {
         return caller;
     }
 
-    /// From now on `{caller}` is the name in templates.
+    /// Sets the authenticated caller, whose name becomes the template variable `{caller}`.
     void caller(Caller authenticated) {
         caller = authenticated;
         request.addVariables(Map.of("caller", authenticated.name()));
     }
 
-    /// Fields that the answer gets before those of the service.
+    /// Returns the headers that are added to the response before the service's own.
     public HeaderFields extraResponseHeaders() {
         return extraResponseHeaders;
     }
 
-    /// Whether the service sees the `Host` that the client sent.
+    /// Returns whether the service receives the client's `Host` header.
     public boolean preservesHost() {
         return preservesHost;
     }
@@ -173,14 +178,14 @@ public final class FilterContext {
         preservesHost = true;
     }
 
-    /// Whether this is the first prefix that is put before the path.
+    /// Marks the path as prefixed, and returns whether this is the first prefix.
     boolean markPrefixed() {
         boolean first = !prefixed;
         prefixed = true;
         return first;
     }
 
-    /// Where a filter sends the request instead of where the route leads.
+    /// Returns the URL that a filter set to override the route's target, or `null`.
     public @Nullable TargetUrl target() {
         return target;
     }
@@ -189,7 +194,7 @@ public final class FilterContext {
         target = url;
     }
 
-    /// Why a route was left whose fallback this is; `null`: it is none.
+    /// Returns the failure that triggered this fallback, or `null` if this is not a fallback.
     public @Nullable String failure() {
         return failure;
     }
@@ -198,7 +203,7 @@ public final class FilterContext {
         failure = reason;
     }
 
-    /// Remembers something for a filter, in the place of what there was.
+    /// Stores per-request state for a filter, replacing any previous value.
     void setState(RouteFilter filter, Object value) {
         if (filterState == null) {
             filterState = new IdentityHashMap<>(4);

@@ -6,7 +6,7 @@ import io.mainstay.gateway.plan.Clause;
 
 import java.util.List;
 
-/// The catalogue of filters, by Spring Cloud Gateway's names.
+/// Creates filters from clauses, using Spring Cloud Gateway's filter names.
 public final class FilterFactory {
 
     private static final RouteFilter NO_OP = new RouteFilter() {};
@@ -75,12 +75,12 @@ public final class FilterFactory {
         return NAMES;
     }
 
-    /// Whether a filter finds out who the caller is.
+    /// Returns whether the filter authenticates the caller.
     public static boolean authenticates(Clause clause) {
         return clause.name().equals("RequireClient") || clause.name().equals("RequireToken");
     }
 
-    /// Whether a filter decides who may use a route.
+    /// Returns whether the filter is a guard, that is, an authentication or authorization filter.
     public static boolean isGuard(Clause clause) {
         return clause.name().startsWith("Require");
     }
@@ -90,13 +90,14 @@ public final class FilterFactory {
         return List.of("Respond", "RedirectTo", "IdempotencyKey").contains(clause.name());
     }
 
-    /// Whether it comes behind all others on the way to the service, wherever it was written.
+    /// Returns whether the filter runs after all other request filters, regardless of its declared
+    /// position.
     public static boolean runsLast(Clause clause) {
         return clause.name().equals("SetRequestUri")
                 || clause.name().equals("RequestHeaderToRequestUri");
     }
 
-    /// @param settings of the whole plan
+    /// @param settings all settings of the plan
     public static RouteFilter of(Clause clause, String routeId, PlanSettings settings)
             throws BadClauseException {
         return switch (clause.name()) {
@@ -110,8 +111,8 @@ public final class FilterFactory {
             case "RequireRole", "RequireScope", "RequireClaim" -> AuthorizationFilter.of(clause);
             case "Respond" -> StaticResponseFilter.of(clause);
             case "CacheRequestBody" -> {
-                // It keeps a body for filters in code; here a body that must be sent again is kept
-                // anyway.
+                // In Spring this buffers the body for custom filters. Here a body that may be
+                // resent is buffered anyway.
                 ClauseArguments.of(clause, "bodyClass").text("bodyClass");
                 yield NO_OP;
             }

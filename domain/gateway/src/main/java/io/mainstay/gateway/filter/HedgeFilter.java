@@ -4,9 +4,10 @@ import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.plan.Clause;
 
-/// `Hedge=50ms`: a GET without an answer after that time goes to a second instance, too; the first answer counts.
+/// The `Hedge=50ms` filter: if a GET has no response after that delay, it is also sent to a second
+/// instance, and the first response wins.
 ///
-/// @param percent of all requests that may be doubled so
+/// @param percent the maximum percentage of requests that are hedged
 public record HedgeFilter(long afterMs, int percent) implements RouteFilter {
 
     static HedgeFilter of(Clause clause) throws BadClauseException {

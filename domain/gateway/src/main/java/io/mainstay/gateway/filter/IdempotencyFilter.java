@@ -13,19 +13,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/// `IdempotencyKey`: of requests with the same key, as clients send them again after a lost answer, the first one goes to the service; the others get its answer. By
-/// the draft *The Idempotency-Key HTTP Header Field*.
+/// The `IdempotencyKey` filter: deduplicates requests that clients retry after a lost response.
+/// Only the first request with a key reaches the service; the others receive its stored response.
+/// Follows the draft *The Idempotency-Key HTTP Header Field*.
 ///
-/// @param ttlMs how long an answer is kept
-/// @param waitMs how long a second request waits for the first one's answer
-/// @param required whether a request without a key is refused
+/// @param ttlMs how long a response is stored
+/// @param waitMs how long a duplicate request waits for the response to the first
+/// @param required whether a request without a key is rejected
 record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean required)
         implements RouteFilter {
 
     private static final Set<String> METHODS = Set.of("POST", "PATCH");
     private static final int MAX_KEY_CHARS = 255;
 
-    /// Of a request that can be compared with an earlier one.
+    /// The maximum size of a request body that can be compared with an earlier one.
     private static final int MAX_REQUEST_BODY_BYTES = 1 << 20;
 
     static IdempotencyFilter of(Clause clause) throws BadClauseException {
@@ -88,7 +89,7 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
     }
 
     private @Nullable DirectResponse claimKey(FilterContext context, String key, String fingerprint) {
-        // Keys of one caller mean nothing to another one.
+        // Keys are scoped to the caller.
         String callerName = context.caller().name();
         String scope =
                 callerName.isEmpty()
@@ -130,7 +131,7 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
         };
     }
 
-    /// The client was gone before the answer to the claim came.
+    /// Releases the claim if the client disconnected before the claim completed.
     private void releaseIfUnused(FilterContext context, CompletableFuture<Claim> claim, String id) {
         if (context.state(this) == null) {
             claim.thenAccept(

@@ -2,28 +2,29 @@ package io.mainstay.gateway.filter;
 
 import io.mainstay.gateway.http.HeaderFields;
 
-/// Takes the one answer of a request that must not be made twice. It is told once.
+/// Records the response to a request with an idempotency key, so that the request is not executed
+/// twice. Must be notified exactly once.
 ///
-/// @param id of the request in [IdempotencyStore]
+/// @param id the request's id in the [IdempotencyStore]
 public record IdempotencyRecorder(IdempotencyStore store, String id, String fingerprint) {
 
-    /// Of a body that is kept.
+    /// The maximum size of a stored response body.
     public static final int MAX_BODY_BYTES = 256 << 10;
 
-    /// The service has answered.
+    /// Records the service's response.
     public void onServiceResponse(int status, HeaderFields fields, byte[] body) {
         if (status == 429 || status == 503) {
-            // It says that it has done nothing.
+            // These statuses mean that the service did not process the request.
             store.release(id);
         } else {
             store.complete(id, fingerprint, new DirectResponse(status, fields.copy(), body));
         }
     }
 
-    /// The gateway has answered.
+    /// Handles an error response that the gateway generated itself.
     ///
-    /// @param mayHaveReachedService whether a service may have heard of the request: then nobody
-    ///     may send it once more
+    /// @param mayHaveReachedService whether a service may have received the request, in which case
+    ///     it must not be sent again
     public void onGatewayError(boolean mayHaveReachedService, DirectResponse error) {
         if (mayHaveReachedService) {
             store.complete(id, fingerprint, error);

@@ -2,33 +2,34 @@ package io.mainstay.gateway.filter;
 
 import java.util.concurrent.CompletableFuture;
 
-/// First answers to requests that clients may send again, the same on all nodes. Thread-safe; no call blocks.
+/// Stores the first response for each idempotency key, consistently across all nodes. Thread-safe;
+/// no call blocks.
 public interface IdempotencyStore {
 
-    /// What is known of a request.
+    /// The result of claiming an idempotency key.
     sealed interface Claim {
 
-        /// Nobody has sent it before: it is the caller's to answer, by [#complete] or [#release].
+        /// The key is new. The caller owns it and must call [#complete] or [#release].
         record First() implements Claim {}
 
-        /// @param fingerprint of the request that was answered so
+        /// @param fingerprint the fingerprint of the request that produced the stored response
         record Completed(String fingerprint, DirectResponse response) implements Claim {}
 
-        /// The first one has no answer yet.
+        /// The first request has no response yet.
         record InProgress(String fingerprint) implements Claim {}
 
-        /// It cannot be known now.
+        /// The state of the key cannot be determined at the moment.
         record Unknown(String reason) implements Claim {}
     }
 
-    /// @param id of the request
-    /// @param fingerprint of its content
-    /// @param ttlMs how long the answer is kept
-    /// @param waitMs for the answer of one that is under way, at most
+    /// @param id the request's id
+    /// @param fingerprint the fingerprint of the request's content
+    /// @param ttlMs how long the response is stored
+    /// @param waitMs the maximum time to wait for the response to an in-progress request
     CompletableFuture<Claim> claim(String id, String fingerprint, long ttlMs, long waitMs);
 
     void complete(String id, String fingerprint, DirectResponse response);
 
-    /// Nothing was done: the next one may try.
+    /// Releases the claim of a request that was not processed, so that a retry can claim the key.
     void release(String id);
 }

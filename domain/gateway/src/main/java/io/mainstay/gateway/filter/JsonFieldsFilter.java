@@ -15,11 +15,11 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Locale;
 
-/// `RemoveJsonAttributesResponseBody`: takes fields out of answers in JSON, which are read as a
-/// whole for it.
+/// The `RemoveJsonAttributesResponseBody` filter: removes fields from JSON responses, which are
+/// fully buffered for it.
 ///
-/// @param names of the fields
-/// @param recursive whether also within other objects
+/// @param names the names of the fields to remove
+/// @param recursive whether to remove them from nested objects too
 public record JsonFieldsFilter(List<String> names, boolean recursive) implements ResponseBodyFilter {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();

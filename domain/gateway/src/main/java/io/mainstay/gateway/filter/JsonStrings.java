@@ -1,6 +1,6 @@
 package io.mainstay.gateway.filter;
 
-/// The little JSON that answers of the gateway need.
+/// Quotes and escapes strings for the JSON that the gateway writes itself.
 public final class JsonStrings {
 
     private JsonStrings() {}

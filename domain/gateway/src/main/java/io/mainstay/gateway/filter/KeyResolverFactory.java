@@ -12,15 +12,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
-/// What tells one caller from another: `address`, `caller` (once a filter has proven who it is), `header:X-User`, `query:user`, `cookie:id`, `path`, `host`, `variable:tenant`.
+/// Creates key resolvers, which extract the key that distinguishes callers: `address`, `caller`
+/// (after authentication), `header:X-User`, `query:user`, `cookie:id`, `path`, `host` or
+/// `variable:tenant`.
 ///
-/// Spring Cloud Gateway names a bean for it, `#{@ipKeyResolver}`. What common names mean is known here; for others a setting says it.
+/// Spring Cloud Gateway refers to a bean instead, such as `#{@ipKeyResolver}`. Common bean names
+/// are recognized; any other bean must be defined by a setting.
 public final class KeyResolverFactory {
 
     static final String ALLOWED =
             "address, caller, token:CLAIM, header:NAME, query:NAME, cookie:NAME, variable:NAME, path, host";
 
-    /// The words in a bean's name that say what it counts by.
+    /// The words in a bean name that indicate which key it resolves.
     private static final Map<String, String> BEAN_NAME_WORDS =
             Map.of(
                     "address",
@@ -35,8 +38,9 @@ public final class KeyResolverFactory {
 
     private KeyResolverFactory() {}
 
-    /// @param configured as `#{@userKeyResolver}` or in our own form
-    /// @param settings with `key-resolvers.userKeyResolver`
+    /// @param configured a bean reference such as `#{@userKeyResolver}`, or one of the built-in
+    ///     forms
+    /// @param settings the plan's settings, which may define `key-resolvers.userKeyResolver`
     public static Function<GatewayRequest, @Nullable String> of(String configured, PlanSettings settings)
             throws BadClauseException {
         String text = configured.strip();
@@ -56,14 +60,14 @@ public final class KeyResolverFactory {
         return configured.strip().replaceAll("^#\\{\\s*@?|\\s*}$", "");
     }
 
-    /// Whether a key resolver is Spring's default, which counts by authenticated caller.
+    /// Returns whether a key resolver is Spring's default, which limits by authenticated caller.
     static boolean isPrincipal(String configured, PlanSettings settings) {
         return configured.contains("rincipal")
                 && !configured.contains(":")
                 && settings.text("key-resolvers." + beanName(configured)) == null;
     }
 
-    /// Returns what a bean is taken for by its name, or `null` if a setting defines it.
+    /// Returns the key that a bean's name suggests, or `null` if a setting defines the bean.
     ///
     /// Stricter than [#of], which must still load the routes that earlier releases stored.
     ///

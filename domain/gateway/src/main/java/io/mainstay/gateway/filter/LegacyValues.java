@@ -46,7 +46,7 @@ public final class LegacyValues {
         return filters.stream().map(filter -> filter(filter, settings)).toList();
     }
 
-    /// A rate limiter without a key resolver counts by caller.
+    /// A rate limiter without a key resolver limits by caller.
     private static Clause filter(Clause filter, PlanSettings settings) {
         if (!filter.name().equals("RequestRateLimiter")) {
             return filter;

@@ -14,15 +14,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// How the instance of a request is chosen: metadata `balance` of a route.
+/// Defines how a route selects the service instance for a request. Set by the route metadata
+/// `balance`.
 ///
-/// @param kind see [Kind]
-/// @param key what requests that belong together have in common; `null` but for [Kind#HASH]
-/// @param namespace of the service
-/// @param slowStartMs for so long an instance that has come up gets less than its share
-/// @param requiredLabels labels or metadata that an instance must have; empty: all count
-/// @param zoneFirst whether instances of the gateway's own zone come first
-/// @param servers addresses that replace the registry's instances; usually none
+/// @param kind the selection algorithm
+/// @param key extracts the affinity key from a request; `null` except for [Kind#HASH]
+/// @param namespace the namespace of the service
+/// @param slowStartMs the warm-up time during which a new instance gets less than its share
+/// @param requiredLabels labels or metadata that an instance must have; empty to allow all
+///     instances
+/// @param zoneFirst whether instances in the gateway's own zone are preferred
+/// @param servers static addresses that replace the registry's instances; usually empty
 public record LoadBalancingPolicy(
         Kind kind,
         @Nullable Function<GatewayRequest, @Nullable String> key,
@@ -37,7 +39,7 @@ public record LoadBalancingPolicy(
 
     private static final String DEFAULT = InstanceKey.DEFAULT_NAMESPACE;
 
-    /// Instances take turns, by their weights.
+    /// The default policy: weighted round-robin.
     public static final LoadBalancingPolicy ROUND_ROBIN =
             new LoadBalancingPolicy(
                     Kind.ROUND_ROBIN, null, DEFAULT, Collections.emptySortedMap(), 0, false, List.of());
@@ -47,13 +49,14 @@ public record LoadBalancingPolicy(
 
     public enum Kind {
         ROUND_ROBIN,
-        /// The one with the fewest requests under way, for its weight.
+        /// Selects the instance with the fewest in-flight requests relative to its weight.
         LEAST_REQUESTS,
-        /// Requests with the same key go to the same instance, as long as it is up.
+        /// Sends requests with the same key to the same instance, as long as it is up.
         HASH
     }
 
-    /// @param metadata of the route: `balance`, `namespace`, `instances`, `slow-start`, `zone-first`
+    /// @param metadata the route's metadata: `balance`, `namespace`, `instances`, `slow-start`,
+    ///     `zone-first`
     public static LoadBalancingPolicy of(PlanSettings metadata, PlanSettings settings)
             throws BadClauseException {
         String text = metadata.text("balance", "turns");
@@ -92,7 +95,7 @@ public record LoadBalancingPolicy(
         return List.copyOf(servers);
     }
 
-    /// @param text `pool=reports, version=2`
+    /// @param text for example `pool=reports, version=2`
     private static SortedMap<String, String> requiredLabels(String text) throws BadClauseException {
         SortedMap<String, String> labels = new TreeMap<>();
         for (String pair : text.isBlank() ? new String[0] : text.split(",", -1)) {

@@ -8,12 +8,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The buckets of this node's rate limits. Thread-safe, without locks.
+/// Holds this node's rate limit state: token buckets, sliding windows and leaky buckets.
+/// Thread-safe; the buckets are lock-free.
 ///
-/// A bucket is one number: the moment at which it will be full again. So one that is full needs no memory, and is forgotten.
+/// A bucket is a single number: the time at which it will be full again. A full bucket therefore
+/// needs no memory and is evicted.
 public final class LocalRateLimiter {
 
-    /// Keys beyond share one bucket: strangers choose them, memory is ours.
+    /// Further keys share one bucket. Untrusted clients choose the keys, so memory must be bounded.
     private static final int MAX_KEYS = 500_000;
 
     private static final int MAX_KEY_CHARS = 100;
@@ -28,8 +30,8 @@ public final class LocalRateLimiter {
         this.clock = clock;
     }
 
-    /// @param remaining whole tokens after this call
-    /// @param waitMs until there are enough; 0 if there were
+    /// @param remaining the whole tokens left after this call
+    /// @param waitMs the time until enough tokens are available; 0 if the call was allowed
     record Decision(boolean allowed, long remaining, long waitMs) {}
 
     /// Returns the key to count under. Clients choose keys, so their length and number are bounded;
@@ -42,10 +44,10 @@ public final class LocalRateLimiter {
         return table.size() < MAX_KEYS || table.containsKey(shortKey) ? shortKey : "";
     }
 
-    /// Takes tokens if there are enough.
+    /// Takes tokens from a token bucket if it has enough.
     ///
-    /// @param rate tokens that come each second
-    /// @param burst what fits in
+    /// @param rate the refill rate in tokens per second
+    /// @param burst the capacity of the bucket
     Decision takeTokens(String key, double rate, long burst, long tokens) {
         long now = clock.nanoTime();
         if ((callCount.incrementAndGet() & (CLEANUP_INTERVAL - 1)) == 0) {
@@ -72,10 +74,11 @@ public final class LocalRateLimiter {
         }
     }
 
-    /// Counts one more request if there were fewer than `max` in the last `windowMs`. Those of the
-    /// part of the window before the last full one are taken as evenly spread.
+    /// Counts a request if fewer than `max` were counted in the last `windowMs`. The requests of
+    /// the previous fixed window are assumed to be evenly spread.
     ///
-    /// @return `waitMs`: until there may be more; 0 if there are some left
+    /// @return a decision whose `waitMs` is the time until more requests are allowed, or 0 if some
+    ///     remain
     Decision countInWindow(String key, long max, long windowMs) {
         long now = clock.nanoTime();
         if ((callCount.incrementAndGet() & (CLEANUP_INTERVAL - 1)) == 0) {
@@ -86,11 +89,11 @@ public final class LocalRateLimiter {
                 .tryCount(max, now);
     }
 
-    /// The place of one more request in a line that moves on evenly.
+    /// Reserves a slot for a request in a leaky bucket.
     ///
-    /// @param rate requests a second
-    /// @param maxWaiting that may wait
-    /// @return milliseconds until its turn; -1: too many wait
+    /// @param rate the requests per second
+    /// @param maxWaiting the maximum number of waiting requests
+    /// @return the milliseconds until the slot is due, or -1 if too many requests are waiting
     long reserveSlot(String key, long rate, long maxWaiting) {
         long now = clock.nanoTime();
         long intervalNanos = 1_000_000_000 / rate;
@@ -108,7 +111,7 @@ public final class LocalRateLimiter {
         }
     }
 
-    /// Requests of this window and of the one before.
+    /// The request counts of the current and the previous fixed window.
     private static final class SlidingWindow {
         private final long nanos;
         private long beginNanos;

@@ -11,7 +11,8 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// `RewriteLocationResponseHeader`: puts the client's own name for the host into `Location`, and takes away a version (`/v2`) that it did not ask for.
+/// The `RewriteLocationResponseHeader` filter: rewrites the host in `Location` to the one that the
+/// client used, and strips a version segment (`/v2`) that the client did not request.
 final class LocationFilter implements RouteFilter {
 
     private static final Pattern VERSIONED = Pattern.compile("^/v\\d+/.*");

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 
-/// `Mirror=lb://orders-next, 10`: a copy of some requests goes to another service, too. Its answers
-/// are thrown away, and nobody waits for them.
+/// The `Mirror=lb://orders-next, 10` filter: also sends a percentage of the requests to another
+/// service. Its responses are discarded, and the client does not wait for them.
 ///
-/// @param fraction 0 to 1
+/// @param fraction the fraction of requests to mirror, 0 to 1
 record MirrorFilter(TargetUrl target, double fraction) implements RouteFilter {
 
-    /// Larger bodies are not copied.
+    /// Requests with a larger body are not mirrored.
     private static final int MAX_BODY_BYTES = 256 << 10;
 
     static MirrorFilter of(Clause clause) throws BadClauseException {
@@ -30,8 +30,8 @@ record MirrorFilter(TargetUrl target, double fraction) implements RouteFilter {
 
     @Override
     public @Nullable DirectResponse before(FilterContext context) {
-        // The request's lot decides among weighted routes, too: a part of it that they do not look
-        // at.
+        // Weighted routes use the same random value, so use its low-order digits, which they
+        // ignore.
         if (context.request().randomValue() * 1_000_003 % 1 >= fraction) {
             return null;
         }

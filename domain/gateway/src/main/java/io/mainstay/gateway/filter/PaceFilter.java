@@ -11,9 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// `Pace=10, 50`: requests go on evenly, ten a second, and up to fifty wait for their turn (a leaky bucket). On each node by itself.
+/// The `Pace=10, 50` filter: a leaky bucket that forwards ten evenly spaced requests per second and
+/// queues up to fifty. Each node limits independently.
 ///
-/// @param key of the callers who have a pace of their own; `null`: all share one
+/// @param key extracts the key of callers that are paced separately; `null` if all share one bucket
 record PaceFilter(long rate, long maxWaiting, @Nullable Function<GatewayRequest, @Nullable String> key)
         implements RouteFilter {
 
@@ -30,7 +31,7 @@ record PaceFilter(long rate, long maxWaiting, @Nullable Function<GatewayRequest,
     @Override
     public @Nullable DirectResponse before(FilterContext context) {
         if (context.state(this) != null) {
-            // Its turn has come.
+            // The request has already waited for its slot.
             return null;
         }
         String caller = key == null ? "" : key.apply(context.request());

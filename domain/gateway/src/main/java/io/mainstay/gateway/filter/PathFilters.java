@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.function.Function;
 
-/// Filters that change where a request goes.
+/// Creates the filters that change a request's path or target.
 final class PathFilters {
 
     private PathFilters() {}
@@ -28,7 +28,7 @@ final class PathFilters {
         };
     }
 
-    /// `null`: it is none of these.
+    /// Returns `null` if the clause is not one of these filters.
     static @Nullable RouteFilter of(Clause clause) throws BadClauseException {
         return switch (clause.name()) {
             case "PrefixPath" -> {
@@ -76,7 +76,7 @@ final class PathFilters {
                 if (template.isLiteral()) {
                     TargetUrl.of(template.toString(), true);
                 }
-                // A host that a client's words are a part of was not named by an operator.
+                // A host that contains client input does not count as operator-defined.
                 String text = template.toString();
                 int host = text.indexOf("//") + 2;
                 int slash = text.indexOf('/', host);
@@ -120,7 +120,7 @@ final class PathFilters {
                             context.target(url);
                         }
                     } catch (BadClauseException invalidUrl) {
-                        // The route leads where it led, as in Spring Cloud Gateway.
+                        // Keep the route's original target, as Spring Cloud Gateway does.
                         return null;
                     }
                 }

@@ -14,14 +14,15 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The settings of a plan by their names, compared as Spring does: `response-timeout` is `responseTimeout`.
+/// Looks up a plan's settings by name. Names are relaxed as in Spring: `response-timeout` equals
+/// `responseTimeout`.
 public final class PlanSettings {
 
     private final SortedMap<String, String> values = new TreeMap<>();
 
     private ClientCredentialStore clients = ClientCredentialStore.NONE;
 
-    /// Of a whole plan, with its clients.
+    /// Creates the settings of a whole plan, including its clients.
     public static PlanSettings of(RoutePlan plan) throws BadClauseException {
         PlanSettings settings = new PlanSettings(plan.settings());
         settings.clients = ClientCredentialStore.of(plan.settings());
@@ -32,12 +33,12 @@ public final class PlanSettings {
         settings.forEach((key, value) -> values.put(normalize(key), value));
     }
 
-    /// A name as it is compared.
+    /// Normalizes a name for comparison.
     public static String normalize(String key) {
         return key.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
     }
 
-    /// Those that the plan names.
+    /// Returns the clients configured in the plan.
     ClientCredentialStore clients() {
         return clients;
     }
@@ -71,7 +72,7 @@ public final class PlanSettings {
         }
     }
 
-    /// One value with commas, or many as `key[0]`, `key[1]`.
+    /// Returns a list, given either comma-separated or as `key[0]`, `key[1]`.
     public List<String> texts(String key) {
         String normalized = normalize(key);
         List<String> texts = new ArrayList<>();
@@ -89,7 +90,7 @@ public final class PlanSettings {
         return texts;
     }
 
-    /// Those whose names begin so, by the rest of their names.
+    /// Returns the settings under a prefix, with the prefix removed from their names.
     public PlanSettings withPrefix(String prefix) {
         String normalized = normalize(prefix) + ".";
         Map<String, String> matching = new TreeMap<>();
@@ -98,7 +99,7 @@ public final class PlanSettings {
         return new PlanSettings(matching);
     }
 
-    /// Whether there are some whose names begin so.
+    /// Returns whether any setting exists under the prefix.
     boolean hasPrefix(String prefix) {
         String normalized = normalize(prefix) + ".";
         return !values.subMap(normalized, normalized + "\uffff").isEmpty();

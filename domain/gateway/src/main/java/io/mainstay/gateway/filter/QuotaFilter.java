@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Function;
 
-/// `Quota=1000, 1h, header:X-User`: so many requests of each caller within any hour, whenever it begins (a sliding window). On each node by itself.
+/// The `Quota=1000, 1h, header:X-User` filter: limits each caller's requests within a sliding
+/// window. Each node counts independently.
 ///
-/// @param key of the callers; those without one share theirs
+/// @param key extracts the caller's key; all callers without a key share one quota
 record QuotaFilter(long maxRequests, long windowMs, Function<GatewayRequest, @Nullable String> key)
         implements RouteFilter {
 

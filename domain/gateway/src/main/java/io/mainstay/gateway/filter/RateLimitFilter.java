@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 
-/// `RequestRateLimiter`: a token bucket for each route and caller. Spring Cloud Gateway's arguments for Redis are taken, and Redis is not needed.
+/// The `RequestRateLimiter` filter: one token bucket per route and caller. It accepts Spring Cloud
+/// Gateway's Redis rate limiter arguments, but does not need Redis.
 final class RateLimitFilter implements RouteFilter {
 
     private final Function<GatewayRequest, @Nullable String> key;
@@ -25,7 +26,7 @@ final class RateLimitFilter implements RouteFilter {
     private final int emptyKeyStatus;
     private final boolean includeHeaders;
 
-    /// Whether all nodes of the cluster count together.
+    /// Whether the limit applies across all nodes of the cluster.
     private final boolean shared;
 
     private final String whenUnavailable;

@@ -2,14 +2,14 @@ package io.mainstay.gateway.filter;
 
 import io.mainstay.gateway.http.HeaderFields;
 
-/// What a client is told of its limit, as the IETF's draft *RateLimit header fields for HTTP* has it.
+/// Writes the response headers of the IETF draft *RateLimit header fields for HTTP*.
 final class RateLimitHeaders {
 
     private RateLimitHeaders() {}
 
-    /// @param limit requests in `windowSeconds`
-    /// @param remaining of them
-    /// @param resetSeconds until there are more
+    /// @param limit the requests allowed per `windowSeconds`
+    /// @param remaining the requests left in the window
+    /// @param resetSeconds the time until more requests are allowed
     static void add(HeaderFields fields, long limit, long windowSeconds, long remaining, long resetSeconds) {
         fields.add(
                 "RateLimit-Policy",

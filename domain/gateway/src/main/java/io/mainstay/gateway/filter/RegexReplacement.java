@@ -5,7 +5,8 @@ import io.mainstay.gateway.clause.BadClauseException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What regular expressions are replaced by: `$1`, `${name}`, and `$\{name}` as it is written in YAML of Spring, where `${name}` is a placeholder.
+/// A regular expression and its replacement. The replacement may contain `$1`, `${name}`, or
+/// `$\{name}` as written in Spring's YAML, where `${name}` is a placeholder.
 record RegexReplacement(Pattern pattern, String text) {
 
     private static final Pattern REFERENCE =

@@ -4,10 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 
-/// The body of a request, for filters that need all of it. Of the request's event loop.
+/// Gives filters access to the fully buffered request body. Confined to the request's event loop.
 public interface RequestBodyAccess {
 
-    /// A request that has none.
+    /// The body of a request that has none.
     RequestBodyAccess NONE =
             new RequestBodyAccess() {
                 @Override
@@ -22,16 +22,16 @@ public interface RequestBodyAccess {
 
                 @Override
                 public void replace(byte[] body) {
-                    // Nobody sends it.
+                    // There is no body to send.
                 }
             };
 
-    /// Whether there is one, or may be.
+    /// Returns whether the request has, or may have, a body.
     boolean isExpected();
 
-    /// All of it, once it is here; `null` in it: it is larger than that.
+    /// Completes with the whole body once it has arrived, or with `null` if it exceeds the limit.
     CompletableFuture<byte @Nullable []> bytes(int maxBytes);
 
-    /// Sends another one, after [#bytes] was done.
+    /// Replaces the body that is forwarded. Call it only after [#bytes] has completed.
     void replace(byte[] body);
 }

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/// Filters that change fields and parameters of a request, or refuse it for its size.
+/// Creates the filters that change a request's headers and query parameters, or reject it for its
+/// size.
 final class RequestFilters {
 
     private static final long DEFAULT_MAX_BODY_BYTES = 5_000_000;
@@ -24,7 +25,7 @@ final class RequestFilters {
 
     private RequestFilters() {}
 
-    /// A filter that changes the request and never ends it.
+    /// Returns a filter that modifies the request and never rejects it.
     private static RouteFilter mutating(Consumer<FilterContext> change) {
         return new RouteFilter() {
             @Override
@@ -56,7 +57,7 @@ final class RequestFilters {
                 });
     }
 
-    /// `null`: it is none of these.
+    /// Returns `null` if the clause is not one of these filters.
     static @Nullable RouteFilter of(Clause clause) throws BadClauseException {
         return switch (clause.name()) {
             case "AddRequestHeader" ->

@@ -4,10 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
 
-/// Refuses requests whose body is larger. One whose length is not known in advance is counted while
-/// it comes.
+/// Rejects requests whose body is too large. A body of unknown length is counted as it arrives.
 ///
-/// @param maxBytes of the body
+/// @param maxBytes the maximum body size
 public record RequestSize(long maxBytes) implements RouteFilter {
 
     @Override

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
 
-/// A filter that changes the bodies of answers, which are read as a whole for it.
+/// A filter that transforms response bodies, which are fully buffered for it.
 public interface ResponseBodyFilter extends RouteFilter {
 
     /// Requests the whole body, uncompressed. A byte range could split what the filter removes;
@@ -24,9 +24,10 @@ public interface ResponseBodyFilter extends RouteFilter {
         return null;
     }
 
-    /// Whether it changes the body behind that head.
+    /// Returns whether the filter applies to the body of this response, based on its headers.
     boolean appliesTo(GatewayResponse response);
 
-    /// The body as the client gets it; `null`: it is not what its head says.
+    /// Returns the body for the client, or `null` if the body does not match its declared content
+    /// type.
     byte @Nullable [] transform(FilterContext context, byte[] body);
 }

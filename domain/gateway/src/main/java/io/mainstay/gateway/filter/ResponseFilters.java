@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 
-/// Filters that change the head of an answer.
+/// Creates the filters that change a response's status and headers.
 final class ResponseFilters {
 
     private ResponseFilters() {}
@@ -28,9 +28,9 @@ final class ResponseFilters {
         };
     }
 
-    /// `null`: it is none of these.
+    /// Returns `null` if the clause is not one of these filters.
     ///
-    /// @param settings of the whole plan
+    /// @param settings all settings of the plan
     static @Nullable RouteFilter of(Clause clause, PlanSettings settings)
             throws BadClauseException {
         return switch (clause.name()) {

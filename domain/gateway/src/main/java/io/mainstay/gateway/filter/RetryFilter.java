@@ -11,15 +11,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// `Retry`: when a request is sent once more, to the next instance if there is one.
+/// The `Retry` filter: defines when a request is retried. A retry goes to the next instance if
+/// there is one.
 ///
-/// @param retries beside the first attempt
-/// @param statuses answers that are tried again; `series` the same by their first digit
-/// @param methods that may be repeated
-/// @param onFailure whether a connection that fails or takes too long counts, too
+/// @param retries the number of retries after the first attempt
+/// @param statuses the response statuses that are retried; `series` selects them by their first
+///     digit
+/// @param methods the HTTP methods that may be retried
+/// @param onFailure whether connection failures and timeouts are retried too
 /// @param connectOnly whether `exceptions` names only failures to connect
-/// @param firstBackoffMs 0: at once; each further one is `factor` times longer, up to `maxBackoffMs`
-/// @param jitter share of a pause that is drawn by lot
+/// @param firstBackoffMs the first backoff, or 0 to retry at once; each further backoff is `factor`
+///     times longer, up to `maxBackoffMs`
+/// @param jitter the fraction of a backoff that is randomized
 public record RetryFilter(
         int retries,
         Set<Integer> statuses,
@@ -107,7 +110,7 @@ public record RetryFilter(
             }
             series.add(index + 1);
         }
-        // An empty list turns it off; where nothing was written it is 5xx.
+        // An empty list disables retries by series; the default is 5xx.
         return !args.has("series") && series.isEmpty()
                 ? Set.of(5)
                 : Set.copyOf(new ArrayList<>(series));
@@ -121,17 +124,17 @@ public record RetryFilter(
         return statuses.contains(status) || series.contains(status / 100);
     }
 
-    /// Whether an attempt that got no response is repeated.
+    /// Returns whether an attempt that got no response is retried.
     ///
     /// @param sent whether the service may have received the request
     public boolean isRetryableFailure(boolean sent) {
         return onFailure && !(sent && connectOnly);
     }
 
-    /// The pause before a retry.
+    /// Returns the backoff before a retry.
     ///
-    /// @param retry 1 for the first
-    /// @param random 0 to 1
+    /// @param retry 1 for the first retry
+    /// @param random a random value from 0 to 1
     public long backoffMs(int retry, double random) {
         if (firstBackoffMs == 0) {
             return 0;

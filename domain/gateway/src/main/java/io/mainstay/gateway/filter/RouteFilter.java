@@ -4,17 +4,17 @@ import io.mainstay.gateway.http.GatewayResponse;
 
 import org.jspecify.annotations.Nullable;
 
-/// One filter of a route. Immutable, for all threads; what it must remember of a request lies in
-/// its [FilterContext]. Does not block.
+/// One filter of a route. Immutable and shared by all threads; per-request state is stored in the
+/// [FilterContext]. Must not block.
 public interface RouteFilter {
 
-    /// Changes the request on its way to the service.
+    /// Modifies the request before it is forwarded to the service.
     ///
-    /// @return what ends it here; `null`: it goes on
+    /// @return a response that ends the request here, or `null` to continue
     default @Nullable DirectResponse before(FilterContext context) {
         return null;
     }
 
-    /// Changes the answer of the service. The filters are asked in reverse order.
+    /// Modifies the service's response. Filters are invoked in reverse order.
     default void after(FilterContext context, GatewayResponse response) {}
 }

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// `SecureHeaders`: what browsers are told unless the service says it itself.
+/// Adds browser security headers to a response, unless the service has already set them.
 ///
-/// @param fields by name
+/// @param fields the header values by name
 record SecureHeaders(Map<String, String> fields) implements RouteFilter {
 
     private record HeaderSpec(String name, String argument, String setting, String value, boolean enabledByDefault) {}

@@ -8,7 +8,8 @@ import io.mainstay.gateway.plan.Clause;
 
 import java.nio.charset.StandardCharsets;
 
-/// `Respond`: the gateway answers by itself, with a text of the route. Not in Spring Cloud Gateway, where a controller does it.
+/// The `Respond` filter: the gateway sends a fixed response that is configured in the route. Spring
+/// Cloud Gateway has no such filter and uses a controller instead.
 public record StaticResponseFilter(int status, String type, byte[] body) implements RouteFilter {
 
     static StaticResponseFilter of(Clause clause) throws BadClauseException {

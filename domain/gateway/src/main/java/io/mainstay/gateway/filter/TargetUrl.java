@@ -8,20 +8,20 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
 
-/// Where a request can be sent.
+/// A URL that a request can be sent to.
 ///
-/// @param scheme `http`, `https`, `lb`, `forward` or `no`; `ws` and `wss` are the first two
-/// @param host name or address; of `lb` the service, of `forward` empty
-/// @param port -1: the usual one
-/// @param path with its query; empty if there is none
-/// @param operatorDefined whether an operator wrote host and port down; a client may have chosen
-///     them otherwise
+/// @param scheme `http`, `https`, `lb`, `forward` or `no`; `ws` and `wss` map to the first two
+/// @param host a host name or address; the service name for `lb`; empty for `forward`
+/// @param port -1 for the scheme's default port
+/// @param path the path including the query; empty if there is none
+/// @param operatorDefined whether an operator configured the host and port; otherwise a client may
+///     have chosen them
 public record TargetUrl(String scheme, String host, int port, String path, boolean operatorDefined) {
 
     public static TargetUrl of(String text, boolean operatorDefined) throws BadClauseException {
         String rest = text.strip();
         boolean balanced = rest.regionMatches(true, 0, "lb:", 0, 3);
-        // lb:ws://service is lb://service: both ends speak the protocol that the request asks for.
+        // lb:ws://service equals lb://service: both sides use the protocol of the request.
         if (balanced && rest.matches("(?i)lb:(ws|wss|http|https)://.*")) {
             rest = "lb:" + rest.substring(rest.indexOf("://") + 1);
         }
@@ -66,7 +66,7 @@ public record TargetUrl(String scheme, String host, int port, String path, boole
         return path;
     }
 
-    /// Names of services may hold `_`, which Java's own parser does not take for a host.
+    /// Service names may contain `_`, which `java.net.URI` does not accept in a host.
     private static TargetUrl parseNetworkUrl(String scheme, URI uri, String text, boolean operatorDefined)
             throws BadClauseException {
         String authority = uri.getRawAuthority();
@@ -96,17 +96,17 @@ public record TargetUrl(String scheme, String host, int port, String path, boole
         return scheme.equals("https");
     }
 
-    /// The port that it means.
+    /// Returns the port, or the scheme's default port if none is given.
     public int effectivePort() {
         return port >= 0 ? port : isSecure() ? 443 : 80;
     }
 
-    /// Host and port as `Host` has them.
+    /// Returns the host and port as written in a `Host` header.
     public String authority() {
         return port < 0 || port == (isSecure() ? 443 : 80) ? host : host + ":" + port;
     }
 
-    /// Path without query; `null` if there is none.
+    /// Returns the query without the `?`, or `null` if there is none.
     public @Nullable String query() {
         int mark = path.indexOf('?');
         return mark < 0 ? null : path.substring(mark + 1);

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// `RequireToken`: only requests with a good signed token (`Authorization: Bearer …`) go on. What an application's `spring.security.oauth2.resourceserver.jwt` says holds
-/// for all routes but those with the metadata `require-token: false`.
+/// The `RequireToken` filter: admits only requests with a valid signed JWT (`Authorization: Bearer
+/// …`). An application's `spring.security.oauth2.resourceserver.jwt` settings apply to all routes
+/// except those with the metadata `require-token: false`.
 public record TokenFilter(TokenRule rule) implements RouteFilter {
 
     private static final String SPRING_JWT_PREFIX = "spring.security.oauth2.resourceserver.jwt.";
@@ -58,7 +59,8 @@ public record TokenFilter(TokenRule rule) implements RouteFilter {
         return settings.hasPrefix(SPRING_JWT_PREFIX.substring(0, SPRING_JWT_PREFIX.length() - 1));
     }
 
-    /// What holds for all routes; `null`: nothing is set.
+    /// Returns the filter that the plan's JWT settings apply to all routes, or `null` if there are
+    /// no such settings.
     public static @Nullable TokenFilter of(PlanSettings settings) throws BadClauseException {
         PlanSettings jwtSettings = settings.withPrefix(SPRING_JWT_PREFIX.substring(0, SPRING_JWT_PREFIX.length() - 1));
         if (jwtSettings.isEmpty()) {

@@ -6,25 +6,26 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What this node has got out of shared buckets and not spent yet. It asks for the need of a tenth of a second at a time, so a busy limit costs ten changes a second and
-/// node, however many requests there are. Thread-safe.
+/// Holds the tokens that this node has leased from shared buckets and not spent yet. It leases 100
+/// ms worth of tokens at a time, so a busy limit costs ten writes per second and node, regardless
+/// of the request rate. Thread-safe.
 public final class TokenLeaseCache {
 
-    /// Tokens that nobody needed are worth nothing after that: the bucket has filled up again meanwhile.
+    /// Unused tokens expire after this time, because the bucket has refilled meanwhile.
     private static final long LEASE_TTL_NANOS = 1_000_000_000L;
 
-    /// An empty bucket is not asked again before.
+    /// The backoff before an empty bucket is queried again.
     private static final long EMPTY_BACKOFF_NANOS = 100_000_000L;
 
     private static final int MAX_KEYS = 100_000;
 
-    /// What became of one attempt to take tokens.
+    /// The result of one attempt to take tokens.
     enum Result {
         TAKEN,
         EMPTY,
-        /// The owner of the bucket is not there.
+        /// The bucket's owner is unreachable.
         UNAVAILABLE,
-        /// [Lease#pendingRequest] tells more.
+        /// A lease request is pending. Wait for [Lease#pendingRequest] and try again.
         PENDING
     }
 

@@ -7,12 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Text with `{names}` of what the patterns of a route captured. A name that nothing was captured for stays as it is written.
+/// A string with `{name}` variables that are filled from the values captured by a route's patterns.
+/// A variable without a value is left unchanged.
 public final class VariableTemplate {
 
     private final String text;
 
-    /// Text and names in turn, text first; one part: there are no names.
+    /// Alternating literals and variable names, starting with a literal. A single part means no
+    /// variables.
     private final List<String> parts = new ArrayList<>();
 
     private VariableTemplate(String text) {
@@ -40,19 +42,19 @@ public final class VariableTemplate {
         return parts.size() == 1;
     }
 
-    /// As the value of a header.
+    /// Expands the template as a header value.
     String toHeaderValue(Map<String, String> variables) {
         String value = isLiteral() ? text : expand(variables, false);
         String wire = HeaderFields.toWireString(value);
         return HeaderFields.isValidValue(wire) ? wire : wire.replaceAll("[\\x00-\\x1f\\x7f]", "");
     }
 
-    /// As text of a body.
+    /// Expands the template as body text.
     String toBodyText(Map<String, String> variables) {
         return isLiteral() ? text : expand(variables, false);
     }
 
-    /// As a path: what may not stand in one is percent-encoded.
+    /// Expands the template as a path, percent-encoding illegal characters.
     String toPath(Map<String, String> variables) {
         String path = PercentEncoding.encodePath(expand(variables, true));
         return path.startsWith("/") || path.isEmpty() ? path : "/" + path;
@@ -73,7 +75,7 @@ public final class VariableTemplate {
         return expanded.toString();
     }
 
-    /// As an address: values are encoded, so none of them can change its host.
+    /// Expands the template as a URL. Values are encoded, so that none of them can change the host.
     String toUrl(Map<String, String> variables) {
         StringBuilder expanded = new StringBuilder(text.length() + 16);
         for (int i = 0; i < parts.size(); i++) {

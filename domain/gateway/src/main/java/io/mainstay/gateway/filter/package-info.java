@@ -1,4 +1,4 @@
-/// What a filter does with a request and its answer. Start with [FilterFactory].
+/// Route filters, which modify or reject requests and modify responses. Start with [FilterFactory].
 @NullMarked
 package io.mainstay.gateway.filter;
 

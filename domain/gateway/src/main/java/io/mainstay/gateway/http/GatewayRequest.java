@@ -7,7 +7,8 @@ import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The head of one request, as it came and then as filters change it. Owned by its connection's event loop.
+/// The request line and headers of one request, which filters modify in place. Owned by the
+/// connection's event loop.
 public final class GatewayRequest {
 
     private final String method;
@@ -27,12 +28,12 @@ public final class GatewayRequest {
     private @Nullable String host;
     private @Nullable X509Certificate certificate;
 
-    /// @param path as it came, percent-encoded; begins with `/`
-    /// @param query as it came, without `?`; `null` if there is no `?`
-    /// @param client who sent it
-    /// @param secure whether it came over TLS
-    /// @param port that it came to
-    /// @param nowMs Unix time
+    /// @param path the path as received, percent-encoded; starts with `/`
+    /// @param query the query as received, without `?`; `null` if there is no `?`
+    /// @param client the peer's address
+    /// @param secure whether the request arrived over TLS
+    /// @param port the local port that it arrived on
+    /// @param nowMs the current Unix time
     public GatewayRequest(
             String method,
             String path,
@@ -74,7 +75,7 @@ public final class GatewayRequest {
         return port;
     }
 
-    /// What the client has proven to be; `null`: it has shown none.
+    /// Returns the client's verified TLS certificate, or `null` if it presented none.
     public @Nullable X509Certificate certificate() {
         return certificate;
     }
@@ -105,12 +106,12 @@ public final class GatewayRequest {
         parameters = null;
     }
 
-    /// Path and query, as they stand on the request line.
+    /// Returns the path and query, as written in the request line.
     public String target() {
         return query == null ? path : path + "?" + query;
     }
 
-    /// The same as the client sent it, before any filter.
+    /// Returns the path and query as the client sent them, before any filter.
     public String originalTarget() {
         return originalQuery == null ? originalPath : originalPath + "?" + originalQuery;
     }
@@ -133,7 +134,7 @@ public final class GatewayRequest {
         return cached;
     }
 
-    /// What patterns of path and host have captured.
+    /// Returns the variables captured by path and host patterns.
     public Map<String, String> variables() {
         return variables;
     }
@@ -146,12 +147,12 @@ public final class GatewayRequest {
         }
     }
 
-    /// Forgets what was captured for a route that did not fit in the end.
+    /// Discards the variables captured for a route that did not match after all.
     public void clearVariables() {
         variables = Map.of();
     }
 
-    /// What decides among weighted routes: 0 to 1, drawn once for the request.
+    /// Returns the random value that selects among weighted routes: 0 to 1, drawn once per request.
     public double randomValue() {
         return randomValue;
     }
@@ -160,7 +161,7 @@ public final class GatewayRequest {
         randomValue = value;
     }
 
-    /// What the client called this gateway; empty if it did not say.
+    /// Returns the `Host` header, or "" if there is none.
     public String host() {
         String cached = host;
         if (cached == null) {
@@ -171,7 +172,7 @@ public final class GatewayRequest {
         return cached;
     }
 
-    /// Another value for `Host`.
+    /// Replaces the `Host` header.
     public void host(String value) {
         fields.set("Host", value);
         host = value;

@@ -1,6 +1,6 @@
 package io.mainstay.gateway.http;
 
-/// The head of an answer, as it came and then as filters change it.
+/// The status and headers of one response, which filters modify in place.
 public final class GatewayResponse {
 
     private final HeaderFields fields;
@@ -23,7 +23,7 @@ public final class GatewayResponse {
         return fields;
     }
 
-    /// Whether an answer of that status never has a body.
+    /// Returns whether a response with this status never has a body.
     public static boolean isBodiless(int status) {
         return status < 200 || status == 204 || status == 304;
     }

@@ -8,18 +8,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/// The header fields of one message, in their order.
+/// The headers of one HTTP message, in order.
 ///
 /// ```
-/// bytes   …Host: shop.example␍␊Accept: */*␍␊…X-Added1…
-/// places  nameFrom, nameTo, valueFrom, valueTo | nameFrom, …
+/// bytes      …Host: shop.example␍␊Accept: */*␍␊…X-Added1…
+/// positions  nameFrom, nameTo, valueFrom, valueTo | nameFrom, …
 /// ```
-/// What came is never copied into objects unless somebody asks for it, since most fields only pass
-/// through. What is added later goes to the end of the same array. A character is one byte (ISO
-/// 8859-1), so every byte goes out as it came in. Names are compared without regard to case.
+/// Received headers are copied into strings only on demand, since most are only forwarded. Added
+/// headers are appended to the same array. Each character is one byte (ISO 8859-1), so all bytes
+/// are forwarded unchanged. Names are case-insensitive.
 ///
-/// Not thread-safe. Whoever adds has checked name and value: see [#isValidName] and
-/// [#isValidValue].
+/// Not thread-safe. The caller must validate a name and value before adding them: see
+/// [#isValidName] and [#isValidValue].
 public final class HeaderFields {
 
     private static final int STRIDE = 4;
@@ -36,16 +36,16 @@ public final class HeaderFields {
         this(NO_BYTES, 0);
     }
 
-    /// Fields over bytes that the caller gives away.
+    /// Wraps a byte array and takes ownership of it.
     ///
-    /// @param end where there is room, if the array is longer
+    /// @param end the position where free space begins, if the array is longer
     public HeaderFields(byte[] bytes, int end) {
         this.bytes = bytes;
         this.end = end;
         this.positions = NO_POSITIONS;
     }
 
-    /// Another set with the same fields.
+    /// Returns an independent copy.
     public HeaderFields copy() {
         HeaderFields copy = new HeaderFields(Arrays.copyOf(bytes, end), end);
         copy.positions = Arrays.copyOf(positions, count * STRIDE);
@@ -53,7 +53,7 @@ public final class HeaderFields {
         return copy;
     }
 
-    /// Notes a field that is in the bytes already.
+    /// Adds a header whose name and value are already in the byte array.
     public void addRange(int nameFrom, int nameTo, int valueFrom, int valueTo) {
         int at = count * STRIDE;
         if (at == positions.length) {
@@ -66,7 +66,7 @@ public final class HeaderFields {
         count++;
     }
 
-    /// Forgets the field that was noted last.
+    /// Removes the most recently added header.
     public void removeLast() {
         count--;
     }
@@ -89,9 +89,9 @@ public final class HeaderFields {
         return new String(bytes, from, to - from, StandardCharsets.ISO_8859_1);
     }
 
-    /// Whether the field of that index has that name.
+    /// Returns whether the header at the index has the given name.
     ///
-    /// @param name in lower case
+    /// @param name the name in lower case
     public boolean isNamed(int index, String name) {
         int at = index * STRIDE;
         int from = positions[at];
@@ -111,7 +111,7 @@ public final class HeaderFields {
         return c >= 'A' && c <= 'Z' ? c + ('a' - 'A') : c;
     }
 
-    /// Index of the first field of that name from `from` on; -1 if there is none.
+    /// Returns the index of the first header with this name at or after `from`, or -1.
     public int find(String name, int from) {
         for (int i = from; i < count; i++) {
             if (isNamed(i, name)) {
@@ -125,13 +125,13 @@ public final class HeaderFields {
         return find(name, 0) >= 0;
     }
 
-    /// The first value of that name.
+    /// Returns the first value of the header, or `null`.
     public @Nullable String first(String name) {
         int index = find(name, 0);
         return index < 0 ? null : value(index);
     }
 
-    /// All values of that name, as they were sent.
+    /// Returns all values of the header, as received.
     public List<String> all(String name) {
         int index = find(name, 0);
         if (index < 0) {
@@ -145,7 +145,8 @@ public final class HeaderFields {
         return values;
     }
 
-    /// All values of a field that is a list: parts between commas, without quotes and blanks.
+    /// Returns the elements of a comma-separated list header, without quotes and surrounding
+    /// whitespace.
     public List<String> listValues(String name) {
         List<String> parts = new ArrayList<>();
         for (String value : all(name)) {
@@ -173,7 +174,7 @@ public final class HeaderFields {
         }
     }
 
-    /// Adds a field behind all others.
+    /// Appends a header.
     public void add(String name, String value) {
         int from = end;
         int needed = name.length() + value.length();
@@ -192,13 +193,13 @@ public final class HeaderFields {
         }
     }
 
-    /// One field of that name in the place of all there were.
+    /// Replaces all headers of this name with one value.
     public void set(String name, String value) {
         remove(name);
         add(name, value);
     }
 
-    /// Whether there was one.
+    /// Removes all headers of this name, and returns whether there were any.
     public boolean remove(String name) {
         int kept = 0;
         for (int i = 0; i < count; i++) {
@@ -220,12 +221,12 @@ public final class HeaderFields {
         }
     }
 
-    /// Takes bytes of the fields one after the other.
+    /// Receives the bytes of the headers in order.
     public interface Sink {
         void write(byte[] bytes, int from, int length);
     }
 
-    /// Writes one field as `Name: value`, without the end of the line.
+    /// Writes one header as `Name: value`, without the line terminator.
     public void write(int index, Sink sink) {
         int at = index * STRIDE;
         sink.write(bytes, positions[at], positions[at + 1] - positions[at]);
@@ -235,7 +236,7 @@ public final class HeaderFields {
 
     private static final byte[] COLON = {':', ' '};
 
-    /// Bytes that the fields take on the wire.
+    /// Returns the size of the headers on the wire.
     public int wireBytes() {
         int sum = 0;
         for (int i = 0; i < count * STRIDE; i += STRIDE) {
@@ -244,7 +245,7 @@ public final class HeaderFields {
         return sum;
     }
 
-    /// Whether text may be the name of a field: a token of RFC 9110.
+    /// Returns whether the string is a valid header name, that is, an RFC 9110 token.
     public static boolean isValidName(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (!isTokenChar(text.charAt(i))) {
@@ -269,7 +270,8 @@ public final class HeaderFields {
         }
     }
 
-    /// Whether text may be a value: no control characters but tabs, and each character one byte.
+    /// Returns whether the string is a valid header value: one byte per character, and no control
+    /// characters except tabs.
     public static boolean isValidValue(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -280,7 +282,7 @@ public final class HeaderFields {
         return true;
     }
 
-    /// Text of a file or a person as it goes over the wire: its UTF-8 bytes, one character each.
+    /// Converts a configured string to its wire form, with one character per UTF-8 byte.
     public static String toWireString(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/// Status codes and their names.
+/// HTTP status codes and their reason phrases.
 public final class HttpStatuses {
 
     private static final String LIST =
@@ -34,7 +34,7 @@ public final class HttpStatuses {
             REASONS[code] = reason;
             BY_NAME.put(normalize(reason), code);
         }
-        // Names of earlier releases of Spring.
+        // Names used by earlier Spring releases.
         BY_NAME.put(normalize("Payload Too Large"), 413);
         BY_NAME.put(normalize("Request Entity Too Large"), 413);
         BY_NAME.put(normalize("Request URI Too Long"), 414);
@@ -48,13 +48,14 @@ public final class HttpStatuses {
         return name.replaceAll("[^A-Za-z]", "").toLowerCase(Locale.ROOT);
     }
 
-    /// Its usual words; empty if it has none.
+    /// Returns the standard reason phrase, or "" if there is none.
     public static String reason(int status) {
         String reason = status >= 0 && status < REASONS.length ? REASONS[status] : null;
         return reason == null ? "" : reason;
     }
 
-    /// `404` and `NOT_FOUND` alike; empty if it is neither a number from 100 to 599 nor a known name.
+    /// Parses `404` or `NOT_FOUND`. Returns empty if the string is neither a number from 100 to 599
+    /// nor a known name.
     public static OptionalInt parse(String text) {
         if (text.matches("[1-5]\\d\\d")) {
             return OptionalInt.of(Integer.parseInt(text));

@@ -3,10 +3,11 @@ package io.mainstay.gateway.http;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A path cut at its slashes: each slash is a token, and so is what stands between two, decoded and without parameters (`;v=1`).
+/// A path split into tokens. Each slash is a token, and so is each segment, decoded and without
+/// matrix parameters (`;v=1`).
 public final class PathTokens {
 
-    /// Compared by identity: a segment may hold an encoded slash.
+    /// Compared by identity, because a segment may contain an encoded slash.
     @SuppressWarnings("StringOperationCanBeSimplified")
     public static final String SLASH = new String("/");
 
@@ -63,7 +64,7 @@ public final class PathTokens {
         return last > 0 && isSlash(last) ? new PathTokens(tokens.subList(0, last)) : this;
     }
 
-    /// All from that one on, joined.
+    /// Joins the tokens from the given index to the end.
     public String joinFrom(int from) {
         return String.join("", tokens.subList(from, tokens.size()));
     }

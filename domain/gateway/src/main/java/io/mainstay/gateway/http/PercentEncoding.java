@@ -3,7 +3,7 @@ package io.mainstay.gateway.http;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/// Percent-encoding of addresses.
+/// Percent-encodes and decodes URL components.
 public final class PercentEncoding {
 
     private static final String HEX = "0123456789ABCDEF";
@@ -13,9 +13,9 @@ public final class PercentEncoding {
 
     private PercentEncoding() {}
 
-    /// Text of UTF-8 bytes. What is no proper encoding stays as it is.
+    /// Decodes percent-encoded UTF-8. Malformed escapes are left unchanged.
     ///
-    /// @param plusIsSpace whether `+` is a blank, as in a query
+    /// @param plusIsSpace whether `+` means a space, as in a query
     public static String decode(String text, boolean plusIsSpace) {
         if (text.indexOf('%') < 0 && (!plusIsSpace || text.indexOf('+') < 0) && isAscii(text)) {
             return text;
@@ -43,7 +43,7 @@ public final class PercentEncoding {
         return true;
     }
 
-    /// The byte that `%xx` at that place stands for; -1 if it is none.
+    /// Returns the byte that the `%xx` at this index encodes, or -1 if the escape is malformed.
     static int escapedByte(String text, int at) {
         if (at + 2 >= text.length()) {
             return -1;
@@ -53,17 +53,17 @@ public final class PercentEncoding {
         return high < 0 || low < 0 ? -1 : high * 16 + low;
     }
 
-    /// Everything but letters, digits and `-._~` is encoded.
+    /// Encodes everything except letters, digits and `-._~`.
     public static String encode(String text) {
         return encode(text, UNRESERVED);
     }
 
-    /// What may not stand in a query is encoded; what is encoded stays so.
+    /// Encodes the characters that are illegal in a query. Existing escapes are kept.
     public static String encodeQuery(String text) {
         return encode(text, IN_QUERY);
     }
 
-    /// As [#encodeQuery] for a path.
+    /// Encodes the characters that are illegal in a path. Existing escapes are kept.
     public static String encodePath(String text) {
         return encode(text, IN_PATH);
     }

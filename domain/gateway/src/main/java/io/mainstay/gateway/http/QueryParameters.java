@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The parameters of a query, in their order.
+/// The parameters of a query string, in order.
 public final class QueryParameters {
 
     private record Parameter(String raw, String name, @Nullable String value) {}
@@ -40,7 +40,7 @@ public final class QueryParameters {
         return parameters.stream().anyMatch(parameter -> parameter.name.equals(name));
     }
 
-    /// The values of that name; a parameter without `=` has none.
+    /// Returns the values of a parameter. A parameter without `=` has no value.
     public List<String> values(String name) {
         List<String> values = new ArrayList<>();
         for (Parameter parameter : parameters) {
@@ -51,7 +51,7 @@ public final class QueryParameters {
         return values;
     }
 
-    /// The query without those of that name; `null` if none are left.
+    /// Returns the query string without the parameters of this name, or `null` if none remain.
     public @Nullable String without(String name) {
         StringBuilder rest = new StringBuilder();
         for (Parameter parameter : parameters) {

@@ -1,5 +1,5 @@
-/// HTTP messages as the gateway handles them: a head is one array of bytes and where its fields
-/// begin. Start with [HeaderFields].
+/// The gateway's model of HTTP messages. Headers are stored as one byte array plus the positions of
+/// their names and values. Start with [HeaderFields].
 @NullMarked
 package io.mainstay.gateway.http;
 

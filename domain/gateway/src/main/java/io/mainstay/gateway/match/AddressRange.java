@@ -4,9 +4,9 @@ import io.mainstay.gateway.clause.BadClauseException;
 
 import java.net.InetAddress;
 
-/// A range of IP addresses: `10.0.0.0/8`, `fd00::/8`, or one address.
+/// A range of IP addresses in CIDR notation: `10.0.0.0/8`, `fd00::/8`, or a single address.
 ///
-/// @param bits how many of the first ones count
+/// @param bits the prefix length
 public record AddressRange(byte[] address, int bits) {
 
     public static AddressRange of(String text) throws BadClauseException {
@@ -21,7 +21,7 @@ public record AddressRange(byte[] address, int bits) {
                 return new AddressRange(address, bits);
             }
         } catch (NumberFormatException notANumber) {
-            // Refused below, as one out of range.
+            // Rejected below, like a value that is out of range.
         }
         throw invalid(text);
     }
@@ -31,7 +31,7 @@ public record AddressRange(byte[] address, int bits) {
                 "'" + text + "' is not a valid address range, allowed: CIDR notation such as 192.168.1.0/24 or fd00::/8");
     }
 
-    /// The bytes of an address in text; none if it is a name: nobody is asked.
+    /// Parses an IP address literal. Returns an empty array for a host name, without a DNS lookup.
     public static byte[] parseLiteral(String text) {
         boolean isIpv4 = text.matches("\\d{1,3}(\\.\\d{1,3}){3}");
         boolean isIpv6 = text.indexOf(':') >= 0 && text.matches("[0-9a-fA-F:.]+");

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
-/// A `Path` predicate in Ant syntax, as Zuul's ignored patterns have it: `**` may stand anywhere.
+/// A `Path` predicate in Ant syntax, as used by Zuul's ignored patterns: `**` may appear anywhere.
 ///
 /// These patterns block requests, so a path is compared decoded, and without empty segments, `.`
 /// and matrix parameters: another spelling of the same path must not pass.

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The version of an API, as Spring Framework 7 reads one: `1`, `1.2`, `v1.2.3`. What is not there is 0.
+/// An API version, parsed as in Spring Framework 7: `1`, `1.2`, `v1.2.3`. Missing parts are 0.
 public record ApiVersion(int major, int minor, int patch) implements Comparable<ApiVersion> {
 
     private static final Pattern FORMAT =
@@ -16,7 +16,7 @@ public record ApiVersion(int major, int minor, int patch) implements Comparable<
                     .thenComparingInt(ApiVersion::minor)
                     .thenComparingInt(ApiVersion::patch);
 
-    /// @return `null` if it is none
+    /// @return `null` if the string is not a version
     public static @Nullable ApiVersion of(String text) {
         Matcher matcher = FORMAT.matcher(text.strip());
         return matcher.matches()

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A pattern of host names in Ant's style, cut at dots: `**.shop.example`, `*.shop.example`, `{tenant}.shop.example`. The port belongs to the name if the client
-/// sent one. Case does not matter.
+/// An Ant-style host name pattern with dots as separators: `**.shop.example`, `*.shop.example`,
+/// `{tenant}.shop.example`. The port is part of the name if the client sent one. Matching is
+/// case-insensitive.
 public final class HostPattern {
 
     private record Label(Pattern pattern, List<String> names, String literal) {}
@@ -102,7 +103,7 @@ public final class HostPattern {
         return new Label(pattern, List.copyOf(names), hasWildcard ? "" : label.toLowerCase(Locale.ROOT));
     }
 
-    /// The labels that every fitting name ends with, the last first.
+    /// Returns the labels that every matching host name ends with, last label first.
     public List<String> literalSuffix() {
         List<String> end = new ArrayList<>();
         for (int i = labels.size() - 1; i >= 0; i--) {
@@ -115,7 +116,7 @@ public final class HostPattern {
         return end;
     }
 
-    /// The labels of a name, as the index and [#match] cut it.
+    /// Splits a host name into labels, for the route index and [#match].
     public static List<String> labels(String host) {
         List<String> labels = new ArrayList<>(4);
         int from = 0;
@@ -130,7 +131,7 @@ public final class HostPattern {
         return labels;
     }
 
-    /// What it captures; `null` if the name does not fit.
+    /// Returns the captured variables, or `null` if the host name does not match.
     public @Nullable Map<String, String> match(String host) {
         if (host.isEmpty() || host.startsWith(".") != text.startsWith(".")) {
             return null;

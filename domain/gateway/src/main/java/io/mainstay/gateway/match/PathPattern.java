@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A pattern of paths as Spring's `PathPattern` has it.
+/// A path pattern with the syntax of Spring's `PathPattern`.
 ///
 /// ```
-/// /orders/{id}    one segment, captured        /orders/{id:\d+}   one that fits
-/// /orders/*       one segment                  /o?ders/a*         within a segment
-/// /orders/**      that and all below it        /orders/{*rest}    the same, captured
-/// /**/status      at the beginning, too
+/// /orders/{id}    one segment, captured        /orders/{id:\d+}   one segment that matches
+/// /orders/*       one segment                  /o?ders/a*         wildcards within a segment
+/// /orders/**      this path and all below it   /orders/{*rest}    the same, captured
+/// /**/status      also allowed at the start
 /// ```
 public final class PathPattern {
 
@@ -30,14 +30,14 @@ public final class PathPattern {
 
         record Star() implements Part {}
 
-        /// @param pattern `null`: anything
+        /// @param pattern `null` to match any segment
         record Variable(String name, @Nullable Pattern pattern) implements Part {}
 
         record Mixed(Pattern pattern, List<String> names) implements Part {}
 
-        /// With the slash in front of it.
+        /// A `**` or `{*name}` wildcard, including its leading slash.
         ///
-        /// @param name empty: it is not captured
+        /// @param name empty if the match is not captured
         record Rest(String name) implements Part {}
     }
 
@@ -120,7 +120,7 @@ public final class PathPattern {
         return mixed(text, segment);
     }
 
-    /// Where the brace that opens at `from` closes.
+    /// Returns the index of the brace that closes the one at `from`.
     private static int closingBrace(String segment, int from) {
         int depth = 0;
         for (int i = from; i < segment.length(); i++) {
@@ -188,7 +188,7 @@ public final class PathPattern {
         return new BadClauseException("invalid path pattern '" + text + "': " + reason);
     }
 
-    /// The segments that every fitting path begins with, up to the first that varies.
+    /// Returns the literal segments that every matching path starts with.
     public List<String> literalPrefix() {
         List<String> prefix = new ArrayList<>();
         for (int i = 0; i + 1 < parts.size(); i += 2) {
@@ -201,7 +201,7 @@ public final class PathPattern {
         return prefix;
     }
 
-    /// What it captures; `null` if the path does not fit.
+    /// Returns the captured variables, or `null` if the path does not match.
     public @Nullable Map<String, String> match(PathTokens path) {
         Map<String, String> captured = new LinkedHashMap<>(4);
         return match(0, path, 0, captured) ? captured : null;
@@ -230,7 +230,7 @@ public final class PathPattern {
                     at++;
                 }
                 case Part.Star _ -> {
-                    // The last one also stands for nothing behind a slash.
+                    // A trailing `*` also matches an empty segment after a slash.
                     if (ended) {
                         return last;
                     }
@@ -250,7 +250,7 @@ public final class PathPattern {
         return at == path.size();
     }
 
-    /// `/**` at the beginning: the rest of the pattern may begin at any slash.
+    /// Matches a leading `/**`: the rest of the pattern may start at any slash.
     private boolean matchLeadingWildcard(
             int part, Part.Rest rest, PathTokens path, int from, Map<String, String> captured) {
         for (int at = from; at < path.size(); at++) {

@@ -20,7 +20,8 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// The catalogue of predicates, by Spring Cloud Gateway's names. `Weight`, `Share` and `Version` are made with the routes.
+/// Creates predicates from clauses, using Spring Cloud Gateway's predicate names. The router
+/// builder creates the Weight, Share and Version predicates itself.
 public final class PredicateFactory {
 
     private static final List<String> NAMES =
@@ -117,7 +118,7 @@ public final class PredicateFactory {
         return request -> cookies(request, name).stream().anyMatch(pattern.asMatchPredicate());
     }
 
-    /// Values of the cookies of that name.
+    /// Returns the values of all cookies with this name.
     public static List<String> cookies(GatewayRequest request, String name) {
         List<String> values = new ArrayList<>(1);
         for (String header : request.fields().all("cookie")) {
@@ -201,7 +202,7 @@ public final class PredicateFactory {
         boolean trailingSlash = false;
         List<PathPattern> patterns = new ArrayList<>();
         for (String text : ClauseArguments.list(clause)) {
-            // The argument matchTrailingSlash; no path is `true` or `false`.
+            // This is the matchTrailingSlash argument, since `true` and `false` are not paths.
             if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
                 trailingSlash = Boolean.parseBoolean(text);
             } else {
@@ -254,9 +255,9 @@ public final class PredicateFactory {
     }
 
     /// Returns the client that `X-Forwarded-For` names, or the peer if there is no such header.
-    /// Returns `null` if the entry is no address: the peer is then a proxy, not the client.
+    /// Returns `null` if the entry is not an address: the peer is then a proxy, not the client.
     ///
-    /// @param trusted the number of trusted proxies in front of the gateway, 1 and up
+    /// @param trusted the number of trusted proxies in front of the gateway, at least 1
     private static @Nullable InetAddress client(GatewayRequest request, int trusted) {
         // Quotes have no meaning here: a client's quote must not join the entries of the proxies.
         List<String> hops =

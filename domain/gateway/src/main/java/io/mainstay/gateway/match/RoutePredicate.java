@@ -4,18 +4,21 @@ import io.mainstay.gateway.http.GatewayRequest;
 
 import java.util.List;
 
-/// One predicate of a route. Immutable, for all threads.
+/// One predicate of a route. Immutable and shared by all threads.
 public interface RoutePredicate {
 
-    /// Whether it holds. What a pattern captures is added to the request.
+    /// Returns whether the request matches. Variables that a pattern captures are added to the
+    /// request.
     boolean test(GatewayRequest request);
 
-    /// One of these paths must fit, if that can be told in advance; empty: any may.
+    /// Returns the path patterns of which one must match, for indexing; empty if any path may
+    /// match.
     default List<PathPattern> paths() {
         return List.of();
     }
 
-    /// One of these hosts must fit, if that can be told in advance; empty: any may.
+    /// Returns the host patterns of which one must match, for indexing; empty if any host may
+    /// match.
     default List<HostPattern> hosts() {
         return List.of();
     }

@@ -1,4 +1,4 @@
-/// What a predicate of a route asks of a request. Start with [PredicateFactory].
+/// Route predicates, which decide whether a request matches a route. Start with [PredicateFactory].
 @NullMarked
 package io.mainstay.gateway.match;
 

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
 
-/// A predicate or a filter as it was written: `Path=/orders/**`, or a name with named arguments.
+/// A predicate or filter as declared: `Path=/orders/**`, or a name with named arguments.
 ///
-/// @param name as in Spring Cloud Gateway's catalogue
-/// @param args in their order; those without a name are [#positionalKey]
+/// @param name the predicate or filter name, as in Spring Cloud Gateway
+/// @param args the arguments in order; positional ones have a [#positionalKey]
 public record Clause(String name, SequencedMap<String, String> args) {
 
     private static final String POSITIONAL_PREFIX = "_genkey_";
@@ -18,7 +18,7 @@ public record Clause(String name, SequencedMap<String, String> args) {
         args = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(args));
     }
 
-    /// The key of an argument that has a place and no name, counted from 0.
+    /// Returns the key of the positional argument with this 0-based index.
     public static String positionalKey(int index) {
         return POSITIONAL_PREFIX + index;
     }
@@ -27,7 +27,8 @@ public record Clause(String name, SequencedMap<String, String> args) {
         return key.startsWith(POSITIONAL_PREFIX);
     }
 
-    /// What `Name=a,b` means: parts are separated by commas, and empty ones do not count.
+    /// Parses the short form `Name=a,b`. Arguments are separated by commas, and empty ones are
+    /// ignored.
     public static Clause of(String text) {
         int equals = text.indexOf('=');
         LinkedHashMap<String, String> args = new LinkedHashMap<>();
@@ -42,7 +43,7 @@ public record Clause(String name, SequencedMap<String, String> args) {
         return new Clause((equals < 0 ? text : text.substring(0, equals)).strip(), args);
     }
 
-    /// In the short form where that says the same.
+    /// Formats the clause, in the short form if all arguments are positional.
     public String text() {
         if (args.isEmpty()) {
             return name;

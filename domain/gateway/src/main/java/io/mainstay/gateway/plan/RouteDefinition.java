@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// One route as it was written.
+/// One route as declared.
 ///
 /// @param id unique among all routes
-/// @param uri where requests go: `http://host:port`, `lb://service`, `forward:/path`, `no://op`
-/// @param order the lowest is asked first; of equals the one that was written first
-/// @param predicates all must hold; none: every request fits
-/// @param filters in their order
-/// @param metadata flat, names joined by dots: `response-timeout`, `cors.allowedOrigins`
+/// @param uri the target: `http://host:port`, `lb://service`, `forward:/path` or `no://op`
+/// @param order routes are matched in ascending order; ties keep their declaration order
+/// @param predicates all must match; a route without predicates matches every request
+/// @param filters the filters in declaration order
+/// @param metadata flattened, with names joined by dots: `response-timeout`, `cors.allowedOrigins`
 public record RouteDefinition(
         String id,
         String uri,

@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// All that the gateway was told: one change makes a new one of it, as a whole.
+/// The gateway's complete configuration. Immutable: every change creates a new plan.
 ///
-/// @param defaultFilters of every route
-/// @param settings what concerns all routes, flat: `httpclient.connect-timeout`, `globalcors.cors-configurations.[/**].allowedOrigins`
-/// @param routes in the order in which they were written
+/// @param defaultFilters the filters that apply to every route
+/// @param settings the global settings, flattened: `httpclient.connect-timeout`,
+///     `globalcors.cors-configurations.[/**].allowedOrigins`
+/// @param routes the routes in declaration order
 public record RoutePlan(
         List<Clause> defaultFilters,
         SortedMap<String, String> settings,

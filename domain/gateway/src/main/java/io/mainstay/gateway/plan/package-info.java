@@ -1,4 +1,5 @@
-/// Routes as they were written: a [io.mainstay.gateway.plan.RoutePlan] of definitions, each made of clauses.
+/// The route configuration as declared: a plan of route definitions, each made of predicate and
+/// filter clauses. Start with [RoutePlan].
 @NullMarked
 package io.mainstay.gateway.plan;
 

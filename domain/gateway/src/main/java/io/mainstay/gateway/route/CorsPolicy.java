@@ -15,14 +15,14 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What pages of other sites may do, as Spring's `CorsConfiguration` has it.
+/// A CORS policy, equivalent to Spring's `CorsConfiguration`.
 ///
-/// @param origins `*` or addresses
-/// @param originPatterns of addresses
-/// @param methods empty: GET and HEAD
-/// @param allowedHeaders that a page may send
-/// @param exposedHeaders that a page may read
-/// @param maxAgeSeconds -1: browsers decide
+/// @param origins the allowed origins, or `*`
+/// @param originPatterns the allowed origin patterns
+/// @param methods the allowed methods; empty for GET and HEAD
+/// @param allowedHeaders the request headers that a page may send
+/// @param exposedHeaders the response headers that a page may read
+/// @param maxAgeSeconds how long a preflight result may be cached; -1 for the browser's default
 public record CorsPolicy(
         List<String> origins,
         List<Pattern> originPatterns,
@@ -35,7 +35,7 @@ public record CorsPolicy(
     private static final Pattern PORTS = Pattern.compile(":\\[(\\*|[\\d,]+)]/?$");
     private static final List<String> DEFAULT_METHODS = List.of("GET", "HEAD");
 
-    /// `null`: nothing is set.
+    /// Returns `null` if no CORS setting is present.
     static @Nullable CorsPolicy of(PlanSettings settings) throws BadClauseException {
         if (settings.isEmpty()) {
             return null;
@@ -85,10 +85,10 @@ public record CorsPolicy(
                 && request.fields().has("access-control-request-method");
     }
 
-    /// Answers a browser that asks before it sends a request, and what is not allowed.
+    /// Responds to a preflight request, and rejects a request that the policy does not allow.
     ///
-    /// @param responseHeaders gets what the answer of the service shall say in addition
-    /// @return `null`: the request goes on
+    /// @param responseHeaders receives the CORS headers to add to the service's response
+    /// @return the response to send, or `null` to continue with the request
     public @Nullable DirectResponse check(GatewayRequest request, HeaderFields responseHeaders) {
         boolean preflight = isPreflight(request);
         DirectResponse preflightResponse = DirectResponse.of(200);

@@ -73,7 +73,7 @@ public final class GlobalCors {
         return null;
     }
 
-    /// Whether a preflight request is answered although no route matches it.
+    /// Returns whether a preflight request gets a response even if no route matches it.
     public boolean appliesWithoutRoute() {
         return withoutRoute;
     }

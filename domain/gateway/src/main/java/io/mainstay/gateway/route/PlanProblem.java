@@ -1,9 +1,8 @@
 package io.mainstay.gateway.route;
 
-/// Something in a plan that cannot be used.
+/// A validation error in a plan.
 ///
-/// @param source the clause, route or plan itself that it concerns: whoever read a file knows the
-///     line
-/// @param routeId empty: it concerns all
-/// @param message says what is wrong and what is taken
+/// @param source the offending clause, route or plan, from which a file reader can find the line
+/// @param routeId empty if the error is not specific to one route
+/// @param message states the problem and the allowed values
 public record PlanProblem(Object source, String routeId, String message) {}

@@ -2,27 +2,27 @@ package io.mainstay.gateway.route;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// How many requests may be sent once more: a share of those that came, and a few at once. So retries cannot double the load of a service that is too slow already.
-/// Thread-safe.
+/// Limits retries to a percentage of the incoming requests plus a small burst, so that retries
+/// cannot double the load on a service that is already too slow. Thread-safe.
 public final class RetryBudget {
 
     private static final long RETRY_COST = 100;
 
-    /// Ten at once, after a quiet time.
+    /// Allows a burst of ten retries after a period without any.
     private static final long MAX_CREDIT = 10 * RETRY_COST;
 
     private final AtomicLong credit = new AtomicLong(MAX_CREDIT);
 
-    /// A request has come.
+    /// Adds credit for one incoming request.
     ///
-    /// @param percent of all requests that may be sent again
+    /// @param percent the percentage of requests that may be retried
     public void deposit(int percent) {
         if (credit.get() < MAX_CREDIT) {
             credit.addAndGet(percent);
         }
     }
 
-    /// Whether one may be sent again; then it counts.
+    /// Returns whether a retry is allowed, and if so charges it to the budget.
     public boolean tryWithdraw() {
         return credit.getAndUpdate(balance -> balance < RETRY_COST ? balance : balance - RETRY_COST) >= RETRY_COST;
     }

@@ -17,22 +17,23 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// A route made ready. Immutable but for its figures, for all threads.
+/// A compiled route. Immutable except for its metrics, and shared by all threads.
 ///
-/// @param uri where it leads
-/// @param predicates in their order; all must hold
-/// @param filters in the order in which they see a request
-/// @param bodyFilters of the bodies of answers, in the order in which they are made
-/// @param balance how an instance is chosen
-/// @param certificate name of the one that is shown to the service; empty: none
-/// @param connectAhead whether connections are made before a request needs them
-/// @param connectTimeoutMs time to connect, at most
-/// @param responseTimeoutMs time from the request's end to the answer's head, at most; 0: for ever
-/// @param totalTimeoutMs time for all attempts together until the answer begins, at most; 0: for
-///     ever
-/// @param retryPercent of all requests that may be sent once more; 0: all
-/// @param hedge when a second instance is asked; `null`: never
-/// @param cors what pages of other sites may do; `null`: [GlobalCors] applies
+/// @param uri the target
+/// @param predicates the predicates in order; all must match
+/// @param filters the filters in the order in which they process a request
+/// @param bodyFilters the response body filters, in the order in which they are applied
+/// @param balance the policy that selects an instance
+/// @param certificate the name of the client certificate presented to the service; empty for none
+/// @param connectAhead whether connections are opened before a request needs them
+/// @param connectTimeoutMs the connect timeout
+/// @param responseTimeoutMs the timeout from the end of the request to the response headers; 0 for
+///     none
+/// @param totalTimeoutMs the timeout for all attempts together, until the response starts; 0 for
+///     none
+/// @param retryPercent the percentage of requests that may be retried; 0 for no limit
+/// @param hedge defines when a request is also sent to a second instance; `null` for never
+/// @param cors the route's CORS policy; `null` if [GlobalCors] applies
 public record Route(
         RouteDefinition definition,
         TargetUrl uri,
@@ -64,14 +65,14 @@ public record Route(
         T found = null;
         for (RouteFilter filter : filters) {
             if (type.isInstance(filter)) {
-                // Of several, the one closest to the service counts.
+                // If there are several, the one closest to the service wins.
                 found = type.cast(filter);
             }
         }
         return found;
     }
 
-    /// See [WorstCaseLatency].
+    /// Returns the worst-case time until the response starts.
     public WorstCaseLatency worstCase() {
         return WorstCaseLatency.of(this, totalTimeoutMs);
     }

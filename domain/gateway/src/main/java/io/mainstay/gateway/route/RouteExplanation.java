@@ -26,16 +26,17 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/// What would become of a request: the routes that nearly fit, the one that does, and what each of
-/// its filters changes. Nothing is sent.
+/// The result of a dry run of a request: the routes that almost match, the route that matches, and
+/// the changes that each of its filters makes. Nothing is sent.
 ///
-/// @param nearMatches routes that come first and whose path fits, with what does not hold
-/// @param route the one that fits; `null`: none does
-/// @param predicates of that route; all hold
-/// @param variables what its patterns captured
-/// @param steps what its filters do on the way to the service
-/// @param directStatus status that the gateway answers with itself; 0: the request goes on
-/// @param target where it goes, with its path as the service sees it; empty: nowhere
+/// @param nearMatches earlier routes whose path matches, with the predicates that do not
+/// @param route the matching route; `null` if there is none
+/// @param predicates that route's predicates, all of which match
+/// @param variables the variables that its patterns captured
+/// @param steps the effect of each of its filters
+/// @param directStatus the status if the gateway responds itself; 0 if the request is forwarded
+/// @param target the URL that the request is forwarded to, with the final path; empty if it is not
+///     forwarded
 public record RouteExplanation(
         List<NearMatch> nearMatches,
         @Nullable Route route,
@@ -47,7 +48,7 @@ public record RouteExplanation(
 
     private static final int MAX_NEAR_MATCHES = 20;
 
-    /// Every request is a first one.
+    /// Treats every idempotency key as new.
     private static final IdempotencyStore NO_OP_IDEMPOTENCY_STORE =
             new IdempotencyStore() {
                 @Override
@@ -67,10 +68,10 @@ public record RouteExplanation(
                 }
             };
 
-    /// @param checks all predicates of the route
+    /// @param checks the results of all predicates of the route
     public record NearMatch(String routeId, List<PredicateResult> checks) {
 
-        /// The first predicate that does not hold.
+        /// Returns the first predicate that does not match.
         public String firstMismatch() {
             return checks.stream()
                     .filter(check -> !check.matches)
@@ -80,16 +81,16 @@ public record RouteExplanation(
         }
     }
 
-    /// @param predicate as it was written
+    /// @param predicate the predicate as declared
     public record PredicateResult(String predicate, boolean matches) {}
 
-    /// @param filter as it was written
-    /// @param requestChanges of the request, one for each line that is new or gone
-    /// @param responseChanges the same of a plain answer with status 200
+    /// @param filter the filter as declared
+    /// @param requestChanges a diff of the request, with one entry per added or removed line
+    /// @param responseChanges the same diff for a plain 200 response
     public record FilterStep(String filter, List<String> requestChanges, List<String> responseChanges) {}
 
-    /// @param rateLimiter of the caller's own, so that a question takes nothing from anybody
-    /// @param isRegistered whether there is a service, by its name in capitals
+    /// @param rateLimiter a separate instance, so that a dry run does not consume real quota
+    /// @param isRegistered tests whether a service is registered, by its upper-case name
     public static RouteExplanation of(
             Router router, GatewayRequest request, LocalRateLimiter rateLimiter, Predicate<String> isRegistered) {
         Route route = router.route(request, isRegistered);
@@ -148,7 +149,7 @@ public record RouteExplanation(
                 respondsDirectly ? "" : context.target() == null ? to + request.target() : to);
     }
 
-    /// Filters see an answer in the opposite order. Returns the status that they leave.
+    /// Runs the filters on a sample response in reverse order, and returns the resulting status.
     private static int applyResponseFilters(Route route, FilterContext context, List<FilterStep> steps) {
         GatewayResponse response = new GatewayResponse(200, new HeaderFields());
         response.fields().add("Content-Type", "application/json");

@@ -16,14 +16,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntPredicate;
 
-/// Finds the routes that a request can fit, without a look at the others.
+/// Finds the candidate routes for a request without scanning the others. A route's rank is its
+/// position in the match order.
 ///
 /// ```
-/// hosts, from their end   example → shop → …
-///   paths, from the root    /orders → /{…}      each place has the ranks of the routes whose patterns vary from there on
+/// host trie, last label first    example → shop → …
+///   path trie, from the root       /orders → /{…}
 /// ```
-/// A request walks down by its host and its path and meets few places; their lists are sorted by rank and are gone through together. What an index cannot tell
-/// (headers, methods, expressions) the route's own predicates do.
+/// Each trie node holds the sorted ranks of the routes whose literal prefix ends there. A lookup
+/// descends by host and path, visits few nodes, and merges their lists. The route's own predicates
+/// check what the index cannot (headers, methods, regular expressions).
 ///
 /// Built once, then read by all threads.
 final class RouteIndex {
@@ -53,12 +55,12 @@ final class RouteIndex {
 
     private final HostNode root = new HostNode();
 
-    /// To be called in the order of ranks.
+    /// Must be called in ascending order of rank.
     void add(int rank, List<RoutePredicate> predicates) {
         List<HostPattern> hosts = List.of();
         List<PathPattern> paths = ANY_PATH;
         for (RoutePredicate predicate : predicates) {
-            // One of each kind is enough to find a route by.
+            // One host predicate and one path predicate are enough to index a route.
             hosts = hosts.isEmpty() ? predicate.hosts() : hosts;
             paths = paths.isEmpty() ? predicate.paths() : paths;
         }
@@ -87,7 +89,7 @@ final class RouteIndex {
         }
     }
 
-    /// The lowest rank that can fit and does; -1 if there is none.
+    /// Returns the lowest rank among the candidates that match, or -1 if there is none.
     int firstMatch(GatewayRequest request, IntPredicate matches) {
         List<PathNode> nodes = new ArrayList<>(4);
         PathTokens path = request.tokens();
@@ -146,7 +148,7 @@ final class RouteIndex {
                 return -1;
             }
             next[lowestNode]++;
-            // A route with several patterns is met more than once.
+            // A route with several patterns can appear in more than one list.
             if (lowest != last && matches.test(lowest)) {
                 return lowest;
             }

@@ -3,10 +3,11 @@ package io.mainstay.gateway.route;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What one route has done since this node started. Thread-safe; counting never waits.
+/// The request metrics of one route since this node started. Thread-safe; recording never blocks.
 public final class RouteMetrics {
 
-    /// Upper bounds of what is counted together, in microseconds: doubling from 250 µs on, the last without a bound.
+    /// The number of latency buckets. Their upper bounds double from 250 µs, and the last one is
+    /// unbounded.
     private static final int BUCKETS = 20;
 
     private static final long FIRST_BUCKET_MICROS = 250;
@@ -28,8 +29,8 @@ public final class RouteMetrics {
         inFlight.increment();
     }
 
-    /// @param status of the answer; 0: the client was gone before there was one
-    /// @param latencyNanos from the request's head to the answer's end
+    /// @param status the response status; 0 if the client disconnected before the response
+    /// @param latencyNanos the time from the request headers to the end of the response
     public void onRequestEnd(int status, long latencyNanos) {
         inFlight.decrement();
         byStatusClass[Math.clamp(status / 100, 0, 5)].increment();
@@ -39,7 +40,6 @@ public final class RouteMetrics {
         latencyHistogram.incrementAndGet(Math.min(bucket, BUCKETS - 1));
     }
 
-    /// For requests that are sent once more.
     public RetryBudget retryBudget() {
         return retryBudget;
     }
@@ -56,7 +56,7 @@ public final class RouteMetrics {
         return retries.sum();
     }
 
-    /// @param statusClass digit of the status, 1 to 5; 0: clients that were gone
+    /// @param statusClass the first digit of the status, 1 to 5; 0 for clients that disconnected
     public long responses(int statusClass) {
         return byStatusClass[statusClass].sum();
     }
@@ -73,7 +73,8 @@ public final class RouteMetrics {
         return totalMicros.sum() / 1e6;
     }
 
-    /// How many requests took how long: up to 0.25 ms, 0.5 ms, 1 ms and so on, the last ones longer than all.
+    /// Returns the request count per latency bucket: up to 0.25 ms, 0.5 ms, 1 ms and so on. The
+    /// last bucket is unbounded.
     public long[] latencyHistogram() {
         long[] counts = new long[BUCKETS];
         for (int i = 0; i < BUCKETS; i++) {
@@ -82,8 +83,8 @@ public final class RouteMetrics {
         return counts;
     }
 
-    /// How long that share of all requests took at most, in milliseconds, rounded up to a step; 0
-    /// without requests.
+    /// Returns a latency percentile in milliseconds, rounded up to a bucket bound; 0 if there were
+    /// no requests.
     ///
     /// @param quantile 0 to 1
     public double percentileMs(double quantile) {

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
 
-/// How much a route matters when the gateway has too much to do: metadata `rank`. The lowest are turned away first, and come back by themselves.
+/// The priority of a route under overload, set by the route metadata `rank`. The lowest priority is
+/// shed first, and is served again automatically when the load drops.
 public enum RoutePriority {
     LOW,
     NORMAL,
@@ -23,11 +24,12 @@ public enum RoutePriority {
         }
     }
 
-    /// What is turned away.
+    /// The load shedding policy.
     ///
-    /// @param maxRequests under way at once on this node, above which `low` goes; `normal` at half
-    ///     as many more, `high` at twice as many; 0: no limit
-    /// @param forcedUpTo by an operator: this rank and those below; `null`: none
+    /// @param maxRequests the number of in-flight requests on this node above which `low` is shed;
+    ///     `normal` is shed at 1.5 times and `high` at twice that number; 0 for no limit
+    /// @param forcedUpTo set by an operator to always shed this priority and lower ones; `null` for
+    ///     none
     public record LoadShedding(int maxRequests, @Nullable RoutePriority forcedUpTo) {
 
         static LoadShedding of(PlanSettings settings) throws BadClauseException {
@@ -45,7 +47,7 @@ public enum RoutePriority {
             return RoutePriority.of(forced, "load.shed");
         }
 
-        /// @param inFlight requests under way on this node
+        /// @param inFlight the number of in-flight requests on this node
         public boolean shouldShed(RoutePriority priority, int inFlight) {
             return forcedUpTo != null && priority.compareTo(forcedUpTo) <= 0
                     || maxRequests > 0 && inFlight > maxRequests * (2L + priority.ordinal()) / 2;

@@ -20,7 +20,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// All routes of one plan, ready for requests. Immutable, for all threads: a change makes a new one, and a request ends with the one that it began with.
+/// Matches requests against the compiled routes of one plan. Immutable and shared by all threads: a
+/// change creates a new router, and a request finishes with the router that it started with.
 public final class Router {
 
     private final RoutePlan plan;
@@ -36,7 +37,7 @@ public final class Router {
     private final Function<RouteDefinition, @Nullable Route> builder;
     private final Map<String, Route> discoveredRoutes = new ConcurrentHashMap<>();
 
-    /// @param routes in the order in which they are asked
+    /// @param routes the routes in match order
     Router(
             RoutePlan plan,
             long revision,
@@ -69,17 +70,17 @@ public final class Router {
         return plan;
     }
 
-    /// Raft offset of the change that made the plan.
+    /// Returns the raft offset of the change that created the plan.
     public long revision() {
         return revision;
     }
 
-    /// In the order in which they are asked.
+    /// Returns the routes in match order.
     public List<Route> routes() {
         return routes;
     }
 
-    /// Whether any request can be answered by a service.
+    /// Returns whether there is any route, or the discovery locator is enabled.
     public boolean hasRoutes() {
         return locator.isEnabled() || !routes.isEmpty();
     }
@@ -88,22 +89,25 @@ public final class Router {
         return settings;
     }
 
-    /// Which routes are turned away when there is too much to do.
+    /// Returns the policy that selects the routes to shed under overload.
     public RoutePriority.LoadShedding shedding() {
         return shedding;
     }
 
-    /// Whose word on earlier hops counts; `null`: nobody's.
+    /// Returns whether the forwarding headers from this address are trusted. Without
+    /// `trusted-proxies`, none are.
     public boolean isTrustedProxy(String address) {
         return trustedProxies != null && trustedProxies.matcher(address).matches();
     }
 
-    /// Whether an operator said whom to trust, and so which headers a service gets.
+    /// Returns whether an operator set `trusted-proxies`, which determines the forwarding headers
+    /// that a service receives.
     public boolean hasTrustedProxies() {
         return trustedProxies != null;
     }
 
-    /// The first route whose predicates all hold; what its patterns captured is in the request then.
+    /// Returns the first route whose predicates all match, and adds its captured variables to the
+    /// request.
     public @Nullable Route route(GatewayRequest request) {
         int rank = index.firstMatch(request, candidate -> matches(routes.get(candidate), request));
         return rank < 0 ? null : routes.get(rank);
@@ -120,7 +124,7 @@ public final class Router {
 
     /// Returns the first route that matches, or else the route to a registered service.
     ///
-    /// @param isRegistered whether there is a service, by its name in capitals
+    /// @param isRegistered tests whether a service is registered, by its upper-case name
     public @Nullable Route route(GatewayRequest request, Predicate<String> isRegistered) {
         Route declared = route(request);
         if (!locator.isEnabled() || (declared != null && !yieldsToDiscovery(declared))) {
@@ -137,7 +141,8 @@ public final class Router {
         return "true".equals(route.definition().metadata().get(ServiceLocator.AFTER_DISCOVERY));
     }
 
-    /// The text that answers where the service of `route` fails; `null`: it has no fallback, or one that only a request can tell.
+    /// Returns the static response that is served when the route's service fails. Returns `null` if
+    /// the route has no fallback, or one that depends on the request.
     public @Nullable StaticResponseFilter fallback(Route route) {
         CircuitBreakerFilter breaker = route.breaker();
         String path = breaker == null ? null : breaker.fallbackPath(Map.of());

@@ -34,7 +34,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/// Makes a [Router] of a plan, or says everything that is wrong with it at once.
+/// Compiles a plan into a [Router], or reports all of the plan's problems at once.
 public final class RouterBuilder {
 
     private static final long DEFAULT_CONNECT_TIMEOUT_MS = 10_000;
@@ -60,7 +60,7 @@ public final class RouterBuilder {
     /// @param router `null` if the problems make the plan unusable
     public record Result(@Nullable Router router, List<PlanProblem> problems) {}
 
-    /// @param metrics of a route by its id: they outlive changes
+    /// @param metrics looks up a route's metrics by its id; they outlive plan changes
     public static Result build(
             RoutePlan plan, long revision, Function<String, RouteMetrics> metrics) {
         return new RouterBuilder(plan, metrics).build(revision);
@@ -260,7 +260,7 @@ public final class RouterBuilder {
                 .orElse(null);
     }
 
-    /// In the order in which they see an answer.
+    /// Returns the response body filters in the order in which they process a response.
     private static List<ResponseBodyFilter> bodyFilters(List<RouteFilter> filters) {
         return filters.reversed().stream()
                 .filter(ResponseBodyFilter.class::isInstance)
@@ -274,7 +274,7 @@ public final class RouterBuilder {
         return text == null ? defaultValue : QuantityParser.durationMs(key, text);
     }
 
-    /// Only an explicit "no" opens a route, never a misspelled "yes".
+    /// Only an explicit "no" turns off a route's token check, never a misspelled "yes".
     private static boolean isOpen(PlanSettings metadata) {
         String required = metadata.text("require-token");
         return required != null && required.matches("(?i)false|no|off");
@@ -299,12 +299,12 @@ public final class RouterBuilder {
         return List.copyOf(filters);
     }
 
-    /// Returns a route's filters in the order in which they see a request.
+    /// Returns a route's filters in the order in which they process a request.
     ///
     /// The default filters up to the last guard come first, so that no filter of a route responds
-    /// before the caller is checked; only a route's own authentication keeps its position among
-    /// them. The others alternate by position, as in Spring Cloud Gateway: the first default
-    /// filter, the route's first, the second default filter. Those that choose another address
+    /// before the caller is checked. Only a route's own authentication keeps its position among
+    /// them. The other filters alternate by position, as in Spring Cloud Gateway: the first default
+    /// filter, the route's first, the second default filter. Filters that override the target URL
     /// come last.
     public static List<Clause> filterOrder(RoutePlan plan, RouteDefinition definition) {
         List<Clause> defaults = plan.defaultFilters();

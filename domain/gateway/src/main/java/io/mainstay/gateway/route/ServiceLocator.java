@@ -88,7 +88,8 @@ public final class ServiceLocator {
                 metadata);
     }
 
-    /// Returns one definition for each of Zuul's variants, so that errors show at import.
+    /// Returns one definition for each variant of the Zuul settings, so that errors are found at
+    /// import.
     List<RouteDefinition> samples() {
         return zuul.isEmpty()
                 ? List.of()

@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Function;
 
-/// `Share=10, cookie:user`: holds for so many of a hundred users, always for the same ones; those
-/// of 10 are among those of 20. Without a key for as many requests.
+/// The `Share=10, cookie:user` predicate: matches a stable percentage of users, for canary
+/// releases. The users matched at 10 % are also matched at 20 %. Without a key, it matches that
+/// percentage of requests.
 ///
 /// @param fraction 0 to 1
-/// @param key `null`: each request by itself
+/// @param key extracts the user's key; `null` to decide per request
 record SharePredicate(double fraction, @Nullable Function<GatewayRequest, @Nullable String> key)
         implements RoutePredicate {
 
@@ -38,7 +39,7 @@ record SharePredicate(double fraction, @Nullable Function<GatewayRequest, @Nulla
         return userKey != null && hashToFraction(userKey) < fraction;
     }
 
-    /// Between 0 and 1, without a pattern in near names.
+    /// Hashes a key to a value between 0 and 1. Similar keys get unrelated values.
     private static double hashToFraction(String userKey) {
         long mixed = userKey.hashCode() * 0x9E3779B97F4A7C15L;
         mixed = (mixed ^ (mixed >>> 29)) * 0xBF58476D1CE4E5B9L;

@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// `Version=1.2` holds for requests of that version of an API, `Version=1.2+` for later ones, too. Settings below `apiversion` say where a request has its version, as those
-/// of Spring Boot below `spring.webflux.apiversion` do. A request without one has the default; if there is none, it does not hold.
+/// Matches the API version of a request: `Version=1.2` matches exactly that version, and
+/// `Version=1.2+` also later ones. The settings under `apiversion` define where a request carries
+/// its version, like Spring Boot's `spring.webflux.apiversion`. A request without a version has the
+/// default version; if there is no default, it does not match.
 ///
-/// @param sources of the version, the first that has one counts
+/// @param sources extract the version from a request; the first result wins
 record VersionPredicate(
         ApiVersion from,
         boolean includesLater,
@@ -89,7 +91,7 @@ record VersionPredicate(
         return index >= 0 && index < segments.length ? segments[index] : null;
     }
 
-    /// @param type in small letters and without `-`, as settings are compared
+    /// @param type the media type, normalized like a setting name: lower case and without `-`
     private static @Nullable String fromMediaType(GatewayRequest request, String type, String parameter) {
         for (String header : List.of("accept", "content-type")) {
             for (String media : request.fields().listValues(header)) {

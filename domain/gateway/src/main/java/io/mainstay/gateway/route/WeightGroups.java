@@ -8,7 +8,8 @@ import io.mainstay.gateway.plan.Clause;
 import java.util.HashMap;
 import java.util.Map;
 
-/// `Weight=group, weight`: of the routes of one group each request fits one, as often as its weight says.
+/// Creates the `Weight=group, weight` predicates. Each request matches one route of a group, chosen
+/// in proportion to its weight.
 final class WeightGroups {
 
     private static final class Group {
@@ -17,7 +18,7 @@ final class WeightGroups {
 
     private final Map<String, Group> groups = new HashMap<>();
 
-    /// Holds as soon as all routes were read.
+    /// Creates a predicate, which is valid only after all routes have been added.
     RoutePredicate of(Clause clause) throws BadClauseException {
         ClauseArguments args = ClauseArguments.of(clause, "weight.group", "weight.weight");
         String group = args.text("weight.group", args.text("group", ""));

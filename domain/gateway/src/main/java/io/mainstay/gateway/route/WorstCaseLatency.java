@@ -6,16 +6,18 @@ import io.mainstay.gateway.filter.RetryFilter;
 import java.util.ArrayList;
 import java.util.List;
 
-/// How long a request can take until its answer begins, if everything goes wrong as slowly as it may.
+/// The longest time that a request can take until its response starts, if every attempt runs into
+/// its timeouts.
 ///
-/// @param ms 0: there is no bound
-/// @param parts what it is made of, for people
+/// @param ms 0 if there is no bound
+/// @param parts a human-readable breakdown of that time
 public record WorstCaseLatency(long ms, List<String> parts) {
 
-    /// Instances that are tried without a retry of the route, if they take no connection.
+    /// The number of instances tried after connect failures, even if the route has no retry filter.
     public static final int MAX_CONNECT_ATTEMPTS = 3;
 
-    /// What is to be said of a route whose circuit breaker ends a call before its retries can; empty: they fit in.
+    /// Returns a warning if the circuit breaker's time limit ends a call before its retries can
+    /// finish, otherwise "".
     public static String truncatedRetriesWarning(Route route) {
         CircuitBreakerFilter breaker = route.breaker();
         if (breaker == null || breaker.timeoutMs() == 0 || route.retry() == null) {
@@ -29,7 +31,7 @@ public record WorstCaseLatency(long ms, List<String> parts) {
                         .formatted(breaker.timeoutMs(), attempts, String.join(", ", parts));
     }
 
-    /// @param totalMs for all attempts together; 0: they are not bounded so
+    /// @param totalMs the timeout for all attempts together; 0 for none
     static WorstCaseLatency of(Route route, long totalMs) {
         List<String> parts = new ArrayList<>();
         long sum = attemptsMs(route, parts);
@@ -39,7 +41,7 @@ public record WorstCaseLatency(long ms, List<String> parts) {
         return new WorstCaseLatency(cap(sum, totalMs, "total-timeout", parts), List.copyOf(parts));
     }
 
-    /// @return milliseconds for all of them; 0: they have no bound
+    /// @return the total time of all attempts in milliseconds; 0 if there is no bound
     private static long attemptsMs(Route route, List<String> parts) {
         long sum = 0;
         RetryFilter retry = route.retry();

@@ -1,4 +1,5 @@
-/// Routes made ready for requests: found by an index, never by a search through all. Start with [Router].
+/// Compiles a plan into routes and matches requests against them, using an index instead of a
+/// linear scan. Start with [Router].
 @NullMarked
 package io.mainstay.gateway.route;
 

@@ -23,7 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Routes of the gateway, as a part of the node: in `meta`.
+/// Plugs the gateway's routes into a node. They are stored in the `meta` raft group.
 public final class GatewayDomain implements Domain {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
@@ -81,7 +81,8 @@ public final class GatewayDomain implements Domain {
                             RouteFileWatcher watcher =
                                     new RouteFileWatcher(
                                             new OperatorFile(path), started, System.getenv());
-                            // Before the heads start: the port opens for its routes.
+                            // Load the file before the listeners start, so that the gateway port
+                            // opens for its routes.
                             watcher.poll();
                             pollTask =
                                     context.platform()

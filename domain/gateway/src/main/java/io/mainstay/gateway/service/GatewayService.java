@@ -40,12 +40,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/// [Gateway] over the machine in `meta`. Routes are made ready on a thread of their own, so neither the log nor a request waits for ten thousand of them.
+/// Implements [Gateway] on the state machine in the `meta` raft group. Routers are built on a
+/// separate thread, so that neither the apply thread nor a request waits while thousands of routes
+/// are compiled.
 public final class GatewayService implements Gateway {
 
     private static final Logger LOG = LoggerFactory.getLogger(GatewayService.class);
 
-    /// Of changes that wait for the log.
+    /// The maximum total size of the changes that wait for the raft log.
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
     private record PendingChange(Done done, CompletableFuture<GatewayOutcome> future) {}
@@ -59,7 +61,8 @@ public final class GatewayService implements Gateway {
     private final AtomicInteger refreshRequests = new AtomicInteger();
     private volatile Router router;
 
-    /// Revision that requests go by, or that cannot be used here. Of the refreshing thread.
+    /// The revision in use, or the latest one that failed to build here. Confined to the refresh
+    /// thread.
     private long activeRevision;
 
     private GatewayService(Threads threads, RaftGroup meta, GatewayMachine machine) {
@@ -70,14 +73,14 @@ public final class GatewayService implements Gateway {
         this.router = buildRouter(PlanVersion.INITIAL, emptyRouter());
     }
 
-    /// @param meta the group that runs `machine`
+    /// @param meta the raft group that runs `machine`
     static GatewayService open(Threads threads, RaftGroup meta, GatewayMachine machine) {
         GatewayService service = new GatewayService(threads, meta, machine);
         PlanVersion current = machine.versions().getLast();
         service.router = service.buildRouter(current, service.router);
         service.activeRevision = current.revision();
         machine.onChange(service::scheduleRefresh);
-        // What came in between.
+        // Pick up any change that was applied before the listener was registered.
         service.scheduleRefresh();
         return service;
     }
@@ -87,7 +90,8 @@ public final class GatewayService implements Gateway {
         return io.mainstay.common.Check.present(emptyRouter, "Failed to build a router for the empty plan");
     }
 
-    /// An earlier release may meet what it cannot read: requests go on as before then.
+    /// Builds the router for a version. An older release may not understand the plan, and then
+    /// keeps the previous router.
     private Router buildRouter(PlanVersion version, Router previous) {
         RouterBuilder.Result result =
                 RouterBuilder.load(version.plan(), version.revision(), this::metricsFor);
@@ -118,7 +122,7 @@ public final class GatewayService implements Gateway {
         return metrics.computeIfAbsent(id, _ -> new RouteMetrics());
     }
 
-    /// On the log's apply thread: hands over.
+    /// Called on the apply thread, so it only hands the work over to another thread.
     private void scheduleRefresh() {
         if (refreshRequests.getAndIncrement() == 0) {
             threads.startVirtual("routes", this::refresh);

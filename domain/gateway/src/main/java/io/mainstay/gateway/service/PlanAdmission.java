@@ -18,7 +18,8 @@ import java.util.Set;
 /// at every start, so the check has to come before the proposal.
 final class PlanAdmission {
 
-    /// A route that is ready for requests, with its metrics; old and new exist during a change.
+    /// The estimated size of a compiled route with its metrics, doubled because old and new coexist
+    /// during a change.
     private static final long BUILT_ROUTE_BYTES = 2 * 1_500;
 
     private static final long BUILT_DEFAULT_FILTER_BYTES = 2 * 200;
@@ -30,7 +31,7 @@ final class PlanAdmission {
 
     /// Returns the reason for a rejection, or "".
     ///
-    /// @param versions the stored ones, the present one last
+    /// @param versions the stored versions, with the current one last
     static String check(RoutePlan plan, List<PlanVersion> versions, long heapBytes) {
         long builtBytes =
                 BUILT_ROUTE_BYTES + plan.defaultFilters().size() * BUILT_DEFAULT_FILTER_BYTES;

@@ -24,8 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The route file of the node's configuration. Its content becomes the routes when it has changed since it was read in last, so what people changed by other ways
-/// stays until then. A file that cannot be used changes nothing, and the log says why.
+/// Watches the route file named in the node's configuration, and imports it when it has changed
+/// since the last import. Route changes made in other ways last until then. An invalid file changes
+/// nothing, and its errors are logged.
 final class RouteFileWatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(RouteFileWatcher.class);
@@ -41,7 +42,7 @@ final class RouteFileWatcher {
         this.environment = environment;
     }
 
-    /// Called by one thread at a time.
+    /// Imports the file if it has changed. Called by one thread at a time.
     void poll() {
         String stamp = file.changeStamp();
         if (stamp.equals(lastStamp)) {
@@ -111,7 +112,8 @@ final class RouteFileWatcher {
             LOG.info("Imported {} routes from {}", done.version().plan().routes().size(), name);
         } else {
             LOG.error("Failed to import route file {}: {}", name, outcome);
-            // A file above a limit stays there until it changes; anything else may be transient.
+            // A file that exceeds a limit is not retried until it changes; any other failure may be
+            // transient.
             if (!(outcome instanceof GatewayOutcome.Rejected refused
                     && refused.reason() == GatewayOutcome.Reason.LIMIT)) {
                 lastStamp = "";

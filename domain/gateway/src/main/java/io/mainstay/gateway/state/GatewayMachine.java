@@ -25,19 +25,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The routes in `meta`, with the versions that were before. There is always a present one; ids of its routes are unique.
+/// Stores the current routes and their earlier versions in the `meta` raft group. There is always a
+/// current version, and its route ids are unique.
 ///
-/// Owned by the apply thread of `meta`; [#versions] may be called by anybody.
+/// Owned by the apply thread of `meta`; [#versions] may be called from any thread.
 public final class GatewayMachine implements StateMachine<GatewayCommand, GatewayOutcome> {
 
-    /// The oldest first.
+    /// Oldest first.
     private final ArrayDeque<PlanVersion> versions = new ArrayDeque<>(List.of(PlanVersion.INITIAL));
 
     private boolean changed;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile List<PlanVersion> view = List.of(PlanVersion.INITIAL);
 
-    /// `listener` runs on the apply thread after readers see a change: it must be quick.
+    /// Registers a listener that runs on the apply thread once a change is visible to readers. It
+    /// must return quickly.
     public void onChange(Runnable listener) {
         listeners.add(listener);
     }
@@ -97,7 +99,8 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
         PlanVersion previous = versions.getLast();
         PlanVersion created = new PlanVersion(offset, timeMs, audit.author(), audit.description(), audit.digest(), plan);
         if (previous.revision() == offset) {
-            // Several commands of one entry: its offset names the last.
+            // Several commands can share one log entry. Its offset identifies the last of their
+            // versions.
             versions.removeLast();
         }
         versions.addLast(created);
@@ -137,7 +140,7 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
         return GatewaySnapshotCodec.VERSION;
     }
 
-    /// FNV-1a of the snapshot.
+    /// Returns the FNV-1a hash of the snapshot.
     @Override
     public long digest() {
         ByteBuffer bytes = GatewaySnapshotCodec.encode(new ArrayList<>(versions));
@@ -148,7 +151,8 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
         return digest;
     }
 
-    /// The oldest first, the present one last; never empty.
+    /// Returns all retained versions, oldest first. The last one is current; the list is never
+    /// empty.
     public List<PlanVersion> versions() {
         return view;
     }

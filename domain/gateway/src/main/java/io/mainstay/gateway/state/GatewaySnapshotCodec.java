@@ -16,10 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/// The bytes of a snapshot: every route that any version has, once, then the versions, the oldest first, with the numbers of their routes.
+/// Encodes and decodes the gateway snapshot: each distinct route once, then the versions, oldest
+/// first, which refer to their routes by index.
 final class GatewaySnapshotCodec {
 
-    /// Level of the log's format.
+    /// The log format level.
     static final int VERSION = 2;
 
     private GatewaySnapshotCodec() {}

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// What differs between two plans, and plans with one route more or less.
+/// The difference between two plans. Also derives plans with one route added, replaced or removed.
 ///
-/// @param added ids, in the order of the newer plan; `changed` likewise, `removed` in that of the older
+/// @param added route ids in the order of the newer plan, as is `changed`; `removed` is in the
+///     order of the older plan
 record PlanDiff(List<String> added, List<String> changed, List<String> removed) {
 
     static PlanDiff between(RoutePlan before, RoutePlan after) {
@@ -71,7 +72,7 @@ record PlanDiff(List<String> added, List<String> changed, List<String> removed) 
         return new RoutePlan(plan.defaultFilters(), plan.settings(), routes);
     }
 
-    /// -1: there is none.
+    /// Returns the index of the route, or -1 if there is none.
     static int indexOf(RoutePlan plan, String id) {
         for (int i = 0; i < plan.routes().size(); i++) {
             if (plan.routes().get(i).id().equals(id)) {

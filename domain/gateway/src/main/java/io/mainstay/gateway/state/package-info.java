@@ -1,4 +1,5 @@
-/// The routes as the log made them. Start with [GatewayMachine].
+/// The replicated state machine that stores the routes and their version history. Start with
+/// [GatewayMachine].
 @NullMarked
 package io.mainstay.gateway.state;
 

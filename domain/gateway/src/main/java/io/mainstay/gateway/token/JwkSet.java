@@ -21,9 +21,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Public keys of whoever issues tokens, as its JWK set has them (RFC 7517): RSA and elliptic curves. Immutable.
+/// The RSA and elliptic curve public keys of a token issuer, parsed from its JWK set (RFC 7517).
+/// Immutable.
 ///
-/// @param keys by their ids; one without an id has the empty one
+/// @param keys the keys by id; a key without an id is stored under ""
 public record JwkSet(Map<String, PublicKey> keys) {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
@@ -36,9 +37,9 @@ public record JwkSet(Map<String, PublicKey> keys) {
         keys = Map.copyOf(keys);
     }
 
-    /// Keys of other kinds and uses are passed over.
+    /// Parses a JWK set, skipping keys of other types and uses.
     ///
-    /// @throws IllegalArgumentException if it is no JWK set, or has no usable key
+    /// @throws IllegalArgumentException if the JSON is not a JWK set, or has no usable key
     public static JwkSet of(byte[] json) {
         Map<String, PublicKey> keys = new HashMap<>();
         try {
@@ -87,7 +88,7 @@ public record JwkSet(Map<String, PublicKey> keys) {
                                 parameters.getParameterSpec(ECParameterSpec.class)));
     }
 
-    /// The key of that id; without an id the only one there is.
+    /// Returns the key with this id. For an empty id, returns the only key if there is just one.
     @Nullable PublicKey find(String id) {
         PublicKey named = keys.get(id);
         return named != null || !id.isEmpty() || keys.size() > 1

@@ -24,16 +24,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A signed token in its compact form (RFC 7515, 7519). The key decides which algorithms can be meant, never the token alone.
+/// Verifies a signed JWT in compact form (RFC 7515, 7519). The key type restricts the algorithm;
+/// the token alone never chooses it.
 public final class JwtVerifier {
 
-    /// Clocks of others may differ so much.
+    /// The tolerated clock skew between the issuer and this node.
     private static final long MAX_CLOCK_SKEW_SECONDS = 60;
 
     private static final int MAX_TOKEN_CHARS = 16 << 10;
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
-    /// Name of the algorithm of the JDK, and of the keys that it takes.
+    /// The JDK's name of a signature algorithm, and the key type that it requires.
     private record Algorithm(String name, String keyType) {}
 
     private static final Map<String, Algorithm> ALGORITHMS =
@@ -47,7 +48,7 @@ public final class JwtVerifier {
 
     private JwtVerifier() {}
 
-    /// @param nowMs Unix time
+    /// @param nowMs the current Unix time
     public static TokenVerdict verify(String token, TokenRule rule, JwkSet keys, long nowMs) {
         String[] parts = token.length() > MAX_TOKEN_CHARS ? new String[0] : token.split("\\.", -1);
         if (parts.length != 3) {
@@ -80,9 +81,10 @@ public final class JwtVerifier {
         }
     }
 
-    /// What a token says before anybody has looked at its signature: enough to choose among routes, never to let somebody in.
+    /// Returns a claim without verifying the signature. Use it only to select a route, never to
+    /// authenticate.
     ///
-    /// @param header `Bearer …`
+    /// @param header the `Authorization` value, `Bearer …`
     public static @Nullable String unverifiedClaim(@Nullable String header, String claim) {
         String[] parts =
                 header == null || header.length() > MAX_TOKEN_CHARS
@@ -138,7 +140,7 @@ public final class JwtVerifier {
         return new Valid(new Caller(text(claims, "sub"), flatten(claims)));
     }
 
-    /// All claims; those of objects within it have both names, joined by a dot.
+    /// Returns all claims. A claim in a nested object is named `outer.inner`.
     private static Map<String, List<String>> flatten(JsonNode claims) {
         Map<String, List<String>> all = new HashMap<>();
         claims.forEachEntry(
@@ -165,7 +167,7 @@ public final class JwtVerifier {
         return texts;
     }
 
-    /// A list, or words of one text.
+    /// Returns a claim that is either an array or a space-separated string.
     private static List<String> texts(JsonNode claims, String name) {
         JsonNode value = claims.path(name);
         if (value.isString()) {

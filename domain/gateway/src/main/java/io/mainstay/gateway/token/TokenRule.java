@@ -2,13 +2,13 @@ package io.mainstay.gateway.token;
 
 import java.util.List;
 
-/// What a token must be like.
+/// The requirements that a JWT must meet.
 ///
-/// @param keySource address of a JWK set, or of an issuer that names it (`issuer:https://…`)
-/// @param issuer `iss`; empty: any
-/// @param audiences `aud` must contain one of them; empty: any
-/// @param algorithms `alg` must be one of them; empty: any that is implemented
-/// @param scopes all must be among `scope` or `scp`
+/// @param keySource the URL of a JWK set, or of an issuer that publishes one (`issuer:https://…`)
+/// @param issuer the required `iss`; empty for any
+/// @param audiences `aud` must contain one of them; empty for any
+/// @param algorithms `alg` must be one of them; empty for any supported algorithm
+/// @param scopes all must be present in `scope` or `scp`
 public record TokenRule(
         String keySource,
         String issuer,

@@ -4,7 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 
-/// Checks tokens with keys that it fetches. Thread-safe; never blocks: a caller that gets `UnknownKey` may wait for [#latestFetch] and check again.
+/// Validates JWTs with keys that it fetches from the issuer. Thread-safe and non-blocking: a caller
+/// that gets `UnknownKey` may wait for [#latestFetch] and check again.
 public interface TokenValidator {
 
     TokenVerdict check(String token, TokenRule rule, long nowMs);

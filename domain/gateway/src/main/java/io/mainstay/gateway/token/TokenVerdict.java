@@ -2,18 +2,18 @@ package io.mainstay.gateway.token;
 
 import io.mainstay.gateway.caller.Caller;
 
-/// What a check of a token says.
+/// The result of validating a JWT.
 public sealed interface TokenVerdict {
 
-    /// @param caller `sub`, and what else the token says
+    /// @param caller the token's `sub` and its other claims
     record Valid(Caller caller) implements TokenVerdict {}
 
-    /// Nobody, or not who they say.
+    /// The token does not authenticate the caller.
     record Invalid(String reason) implements TokenVerdict {}
 
-    /// Known, and not allowed.
+    /// The caller is authenticated but not authorized.
     record Forbidden(String reason) implements TokenVerdict {}
 
-    /// The key that signed it is not known yet.
+    /// The token's signing key is not known yet.
     record UnknownKey() implements TokenVerdict {}
 }

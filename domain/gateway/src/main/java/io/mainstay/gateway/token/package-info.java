@@ -1,4 +1,5 @@
-/// Signed tokens (JWT) of clients, and the keys that they are checked with. Start with [TokenRule].
+/// Verifies clients' signed tokens (JWT) against the issuer's public keys. Start with
+/// [JwtVerifier].
 @NullMarked
 package io.mainstay.gateway.token;
 

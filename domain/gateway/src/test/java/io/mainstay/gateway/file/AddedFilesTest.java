@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/// `route import --add` checks a file together with the present routes, and loses none of them.
+/// `route import --add` validates a file together with the current routes, and loses none of them.
 class AddedFilesTest {
 
     private static final RoutePlan CURRENT =

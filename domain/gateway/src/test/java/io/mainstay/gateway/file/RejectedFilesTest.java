@@ -14,8 +14,8 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// A key that affects routing or access and is not implemented rejects the file, as does a file
-/// beyond the parsers' limits.
+/// A file is rejected if it has an unsupported key that affects routing or access, or if it exceeds
+/// the parsers' limits.
 class RejectedFilesTest {
 
     private static final String ROUTE = "spring.cloud.gateway.routes: [{id: a, uri: 'lb://a'}]\n";

@@ -6,7 +6,7 @@ import io.mainstay.platform.Clock;
 
 import org.junit.jupiter.api.Test;
 
-/// Limits in virtual time.
+/// Tests the rate limit algorithms in virtual time.
 class LocalRateLimiterTest {
 
     private long nowMs = 1_000;

@@ -8,7 +8,7 @@ import org.springframework.util.AntPathMatcher;
 import java.util.Map;
 import java.util.Random;
 
-/// Spring's own matcher is the truth, but for capitals.
+/// Compares host patterns with Spring's matcher, which is the reference except for letter case.
 class HostPatternTest {
 
     private static final String[] LABELS = {

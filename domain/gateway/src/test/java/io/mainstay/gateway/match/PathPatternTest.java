@@ -15,7 +15,7 @@ import org.springframework.web.util.pattern.PatternParseException;
 import java.util.Map;
 import java.util.Random;
 
-/// Spring's own patterns are the truth.
+/// Compares path patterns with Spring's implementation, which is the reference.
 class PathPatternTest {
 
     private static final String[] PARTS = {

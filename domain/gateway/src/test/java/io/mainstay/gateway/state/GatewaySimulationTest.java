@@ -20,7 +20,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// The routes on three voters under every fault: members agree after each command, snapshots included.
+/// Runs the route state machine on three voters under every fault. The replicas must agree after
+/// each command, including across snapshots.
 class GatewaySimulationTest {
 
     @Test

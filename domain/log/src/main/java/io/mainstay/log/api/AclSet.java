@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// All [KafkaAcl]s at a moment. Immutable.
+/// An immutable snapshot of all [KafkaAcl]s.
 public final class AclSet {
 
     public static final AclSet NONE = new AclSet(new TreeSet<>());
@@ -25,11 +25,11 @@ public final class AclSet {
         return all.isEmpty();
     }
 
-    /// Whether somebody may do something. What no ACL is about is open to everybody, as far as
-    /// their role goes; what one is about is closed to all but those who are allowed. A denial
-    /// counts more than any permission.
+    /// Authorizes an operation on a resource. A resource without ACLs is open to all users, within
+    /// the limits of their role. A resource with ACLs is open only to the users that they allow.
+    /// DENY takes precedence over ALLOW.
     ///
-    /// @param principal as [KafkaAcl#principal]
+    /// @param principal in the format of [KafkaAcl#principal]
     /// @param host the client's address
     public boolean isAllowed(String principal, String host, byte operation, byte resource, String name) {
         boolean hasNoAcls = true;

@@ -3,16 +3,16 @@ package io.mainstay.log.api;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
-/// The [AclSet] of the cluster. Thread-safe.
+/// Stores the cluster's ACLs. Thread-safe.
 public interface AclStore {
 
-    /// How many there may be.
     int MAX_ACLS = 10_000;
 
     AclSet current();
 
-    /// Adds some and removes others, all in one step. What is there already, or is not, is no error.
+    /// Adds and removes ACLs atomically. Adding an existing ACL or removing a missing one is not an
+    /// error.
     ///
-    /// @return empty when this node goes by it, otherwise why nothing happened
+    /// @return an empty string once this node has applied the change, otherwise an error message
     CompletableFuture<String> change(Collection<KafkaAcl> added, Collection<KafkaAcl> removed);
 }

@@ -2,24 +2,24 @@ package io.mainstay.log.api;
 
 import java.util.List;
 
-/// What became of a batch of records.
+/// The outcome of appending a record batch.
 public sealed interface AppendOutcome {
 
-    /// It is on the disk of a majority, and readers see it.
+    /// The batch is durable on a majority of replicas and visible to consumers.
     ///
-    /// @param baseOffset of its first record
-    /// @param startOffset the oldest record that its partition has
+    /// @param baseOffset the offset of its first record
+    /// @param startOffset the partition's log start offset
     record Stored(long baseOffset, long startOffset) implements AppendOutcome {}
 
-    /// The same batch came before; it is stored once.
+    /// The batch is a retry of one that is already stored. It is not stored again.
     ///
-    /// @param baseOffset which it got then
+    /// @param baseOffset the offset that the original batch got
     record Duplicate(long baseOffset, long startOffset) implements AppendOutcome {}
 
-    /// It is not stored.
+    /// The batch was not stored.
     ///
-    /// @param message for people
-    /// @param records the invalid ones, if single records are the reason
+    /// @param message a human-readable reason
+    /// @param records the invalid records, if individual records caused the rejection
     record Rejected(Reason reason, String message, List<RecordError> records)
             implements AppendOutcome {
 
@@ -28,41 +28,43 @@ public sealed interface AppendOutcome {
         }
     }
 
-    /// @param index of the record in its batch
+    /// @param index the record's index in its batch
     record RecordError(int index, String message) {}
 
-    /// It may be stored or not.
+    /// The batch may or may not have been stored.
     record Unknown(String message) implements AppendOutcome {}
 
     enum Reason {
-        /// There is no such partition, or not yet.
+        /// The partition does not exist, or does not exist yet.
         NO_PARTITION,
         /// This node does not lead the partition.
         NOT_LEADER,
-        /// Its length, format number or checksum is impossible, as after damage on its way.
+        /// The batch's length, magic byte or checksum is invalid, for example after corruption in
+        /// transit.
         CORRUPT,
-        /// It or one of its records breaks a rule of the protocol or of the topic.
+        /// The batch or one of its records violates a rule of the protocol or of the topic.
         INVALID,
         /// The timestamp of a record is outside the topic's bounds.
         INVALID_TIMESTAMP,
-        /// It is larger than a batch may be.
+        /// The batch exceeds the size limit.
         TOO_LARGE,
-        /// Batches of its producer are missing before it.
+        /// Earlier batches of the same producer are missing.
         SEQUENCE_GAP,
-        /// The partition does not know its producer, and it is not that producer's first batch.
-        /// The producer retries, beginning with its oldest unacknowledged batch.
+        /// The partition does not know the producer, and this is not the producer's first batch.
+        /// The producer retries, starting with its oldest unacknowledged batch.
         NOT_FIRST_BATCH,
-        /// Its transactional id is unknown, or belongs to another producer id.
+        /// The transactional id is unknown, or belongs to another producer id.
         UNKNOWN_PRODUCER,
-        /// It is not transactional, but its producer has a transaction open in the partition.
+        /// The batch is not transactional, but its producer has an open transaction in the
+        /// partition.
         OUTSIDE_TRANSACTION,
-        /// Its producer's previous transaction is still being completed; the producer retries.
+        /// The producer's previous transaction is still being completed; the producer retries.
         CONCURRENT_TRANSACTION,
-        /// A newer instance of its producer has begun.
+        /// A newer instance of the producer has fenced this one.
         PRODUCER_FENCED,
-        /// It belongs to a transaction that its producer has not opened, or not with this partition.
+        /// The producer has no open transaction, or has not added this partition to it.
         NO_TRANSACTION,
-        /// Too much is under way, or the disk is full: later, perhaps.
+        /// Too many writes are pending, or the disk is full. A later retry may succeed.
         BUSY
     }
 }

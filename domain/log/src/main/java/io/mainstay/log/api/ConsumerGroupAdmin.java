@@ -3,65 +3,67 @@ package io.mainstay.log.api;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Consumer groups, for people and tools of ours. Thread-safe; nothing blocks.
+/// Lists and describes consumer groups and resets their offsets, for the admin API. Thread-safe;
+/// nothing blocks.
 public interface ConsumerGroupAdmin {
 
-    /// The reason to give when a result completes exceptionally.
+    /// The error message to report when a result completes exceptionally.
     String UNAVAILABLE = "The group coordinator is loading or unreachable; try again";
 
-    /// All of them by name. Fails if a coordinator is loading, rather than leaving groups out.
+    /// Lists all groups, sorted by name. Fails if a coordinator is loading, rather than omitting
+    /// groups.
     CompletableFuture<List<Group>> list();
 
-    /// Who reads for a group, and how far it has read; without members and positions if there is no such group.
+    /// Returns a group's members and committed offsets; both are empty if the group does not exist.
     /// Fails if its coordinator is loading or unreachable.
     CompletableFuture<Details> describe(String name);
 
-    /// Lets a group go on elsewhere in a topic, which must have no reader of that group at the moment.
+    /// Resets a group's committed offsets for a topic. The group must have no active consumers.
     ///
-    /// @param dryRun only tells what would happen
+    /// @param dryRun computes the new offsets without committing them
     CompletableFuture<ResetOutcome> resetOffsets(String name, TopicView topic, ResetTarget to, boolean dryRun);
 
-    /// Where a group goes on: an offset that is not there becomes the nearest one that is.
+    /// The target of an offset reset. An out-of-range offset is clamped to the partition's range.
     sealed interface ResetTarget {
-        /// With the oldest record.
+        /// The log start offset.
         record Earliest() implements ResetTarget {}
 
-        /// Behind the newest record.
+        /// The log end offset.
         record Latest() implements ResetTarget {}
 
         record Offset(long offset) implements ResetTarget {}
 
-        /// With the first record of that time or later.
+        /// The first record with that timestamp or a later one.
         ///
         /// @param unixMs Unix time in milliseconds
         record Since(long unixMs) implements ResetTarget {}
     }
 
-    /// What became of it.
+    /// The outcome of an offset reset.
     sealed interface ResetOutcome {
         record Done(List<OffsetChange> changes) implements ResetOutcome {}
 
-        /// @param message for people
+        /// @param message a human-readable reason
         record Rejected(String message) implements ResetOutcome {}
     }
 
-    /// @param from the offset until now; -1: none was known
+    /// @param from the previously committed offset, or -1 if there was none
     record OffsetChange(int partition, long from, long to) {}
 
-    /// @param state as Kafka calls it: `Stable`, `Empty`, `PreparingRebalance` …
+    /// @param state Kafka's name of the state: `Stable`, `Empty`, `PreparingRebalance` …
     /// @param protocol `classic` or `consumer`
     record Group(String name, String state, String protocol) {}
 
     record Details(String name, List<Member> members, List<GroupOffset> offsets) {}
 
-    /// @param host from where it connected
+    /// @param host the address that the member connected from
     record Member(String id, String client, String host) {}
 
-    /// @param offset of the next record that the group reads
-    /// @param end behind the newest record; -1 if nobody knows at the moment
+    /// @param offset the offset of the next record that the group reads
+    /// @param end the log end offset, or -1 if it is currently unknown
     record GroupOffset(String topic, int partition, long offset, long end) {
 
-        /// Records that wait; -1 if nobody knows.
+        /// Returns the consumer lag in records, or -1 if it is unknown.
         public long lag() {
             return end < 0 ? -1 : Math.max(0, end - offset);
         }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// What can be set for a single consumer group or share group; the names are Kafka's.
+/// The settings of an individual consumer group or share group. The keys are Kafka's.
 public enum GroupSetting {
     SHARE_RESET(
             "share.auto.offset.reset",
@@ -60,7 +60,7 @@ public enum GroupSetting {
             List.of("false", "true"),
             "Whether a dead letter includes the original record, and not only its topic, partition and offset.");
 
-    /// Of a topic that clients may write to.
+    /// Matches the name of a topic that clients may write to.
     private static final Pattern TOPIC_NAME = Pattern.compile("(?!__)[a-zA-Z0-9._-]{0,249}");
 
     private final String key;
@@ -70,7 +70,7 @@ public enum GroupSetting {
     private final int max;
     private final String description;
 
-    /// The name of a topic, or none.
+    /// Defines a setting whose value is a topic name or empty.
     GroupSetting(String key, String defaultValue, String description) {
         this(key, defaultValue, List.of(), 0, 0, description);
     }
@@ -97,7 +97,6 @@ public enum GroupSetting {
         return key;
     }
 
-    /// The value of a group that says nothing.
     public String defaultValue() {
         return defaultValue;
     }
@@ -119,7 +118,7 @@ public enum GroupSetting {
         return null;
     }
 
-    /// What is wrong with changes of settings; `null` if nothing is.
+    /// Validates changes to settings. Returns an error message, or `null` if they are valid.
     public static @Nullable String validate(Map<String, @Nullable String> changes) {
         for (Map.Entry<String, @Nullable String> change : changes.entrySet()) {
             GroupSetting setting = of(change.getKey());

@@ -5,25 +5,25 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Settings of consumer groups and share groups that differ from the usual ones. Thread-safe.
+/// Stores the non-default settings of consumer groups and share groups. Thread-safe.
 public interface GroupSettingStore {
 
-    /// How many groups may have some.
+    /// The maximum number of groups with non-default settings.
     int MAX_GROUPS = 10_000;
 
-    /// What is set for a group, by the names of [GroupSetting].
+    /// Returns a group's non-default settings, by [GroupSetting] key.
     Map<String, String> overrides(String group);
 
-    /// @param changes `null`: as usual again
-    /// @return empty when this node goes by it, otherwise why nothing happened
+    /// @param changes a `null` value restores the default
+    /// @return an empty string once this node has applied the change, otherwise an error message
     CompletableFuture<String> change(String group, Map<String, @Nullable String> changes);
 
-    /// The value that holds.
+    /// Returns the effective value: the group's override, or the default.
     default String value(String group, GroupSetting setting) {
         return overrides(group).getOrDefault(setting.key(), setting.defaultValue());
     }
 
-    /// The value of a setting that is a number.
+    /// Returns the effective value of a numeric setting.
     default int number(String group, GroupSetting setting) {
         return Integer.parseInt(value(group, setting));
     }

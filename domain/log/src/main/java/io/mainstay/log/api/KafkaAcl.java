@@ -2,15 +2,15 @@ package io.mainstay.log.api;
 
 import java.util.Comparator;
 
-/// Who may do what with topics, consumer groups or names of producers. Numbers mean what they mean
-/// in Kafka's protocol.
+/// An access control entry for topics, consumer groups or transactional ids. The numeric codes are
+/// those of Kafka's protocol.
 ///
 /// @param resource [#TOPIC], [#GROUP] or [#TRANSACTIONAL_ID]
-/// @param pattern [#LITERAL]: `name` is the whole name, or `*` for all; [#PREFIXED]: names that
-///     begin so
-/// @param principal `User:ann`, or `User:*` for everybody
+/// @param pattern [#LITERAL]: `name` is the whole name, or `*` for any; [#PREFIXED]: `name` is a
+///     prefix
+/// @param principal `User:ann`, or `User:*` for all users
 /// @param host the client's address, or `*`
-/// @param operation [#ALL] or one of the others
+/// @param operation [#ALL] or a single operation
 /// @param permission [#ALLOW] or [#DENY]
 public record KafkaAcl(
         byte resource,
@@ -25,7 +25,6 @@ public record KafkaAcl(
     public static final byte TOPIC = 2;
     public static final byte GROUP = 3;
 
-    /// Kafka calls it a transactional id.
     public static final byte TRANSACTIONAL_ID = 5;
 
     public static final byte LITERAL = 3;
@@ -61,7 +60,7 @@ public record KafkaAcl(
         return ORDER.compare(this, other);
     }
 
-    /// Whether it is about that one.
+    /// Whether this ACL applies to the given resource.
     public boolean matchesResource(byte requested, String resourceName) {
         return resource == requested
                 && (pattern == PREFIXED
@@ -74,7 +73,7 @@ public record KafkaAcl(
                 && (host.equals(ANY) || host.equals(clientHost));
     }
 
-    /// Who may read, write, delete or alter may look, too.
+    /// READ, WRITE, DELETE and ALTER imply DESCRIBE; ALTER_CONFIGS implies DESCRIBE_CONFIGS.
     boolean grants(byte requested) {
         return operation == ALL
                 || operation == requested

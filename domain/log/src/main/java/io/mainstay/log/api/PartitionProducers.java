@@ -8,33 +8,36 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Who writes to a partition, and what they left open there, for admins. Thread-safe; nothing blocks.
+/// Lists a partition's producers and aborts their hanging transactions, for operators. Thread-safe;
+/// nothing blocks.
 public interface PartitionProducers {
 
-    /// Finds the producers that number their records and wrote to a partition within a day.
+    /// Lists the idempotent producers that wrote to a partition within the last day.
     ///
-    /// @param done called once, on any thread; `null`: this node does not lead the partition, or it is not there
+    /// @param done called once, on any thread; receives `null` if the partition does not exist or
+    ///     this node is not its leader
     void list(TopicView topic, int partition, Consumer<@Nullable List<ActiveProducer>> done);
 
-    /// Gives up what a producer left open in one partition after its transaction had ended, as a record does that comes late. Readers of committed records go on
-    /// then.
+    /// Aborts a hanging transaction in one partition, which unblocks `read_committed` consumers. A
+    /// transaction hangs if a record arrives after the transaction has ended.
     CompletableFuture<AbortResult> abortHanging(TopicView topic, int partition, Producer producer);
 
-    /// A producer, as a partition knows it.
+    /// A producer's state in one partition.
     ///
-    /// @param lastSequence number of its last record; -1: it has written none in this epoch
-    /// @param lastWriteMs Unix time of its last batch
-    /// @param transactionStartOffset offset of the first record of its open transaction; -1: none
-    ///     is open
+    /// @param lastSequence the sequence number of its last record; -1 if it has written none in
+    ///     this epoch
+    /// @param lastWriteMs the Unix time of its last batch
+    /// @param transactionStartOffset the first offset of its open transaction; -1 if none is open
     record ActiveProducer(Producer producer, int lastSequence, long lastWriteMs, long transactionStartOffset) {}
 
     enum AbortResult {
         DONE,
 
-        /// Its transaction is open or being ended, in all its partitions together: this one is not taken out.
+        /// The transaction is not hanging: it is still open or being completed, and is not aborted
+        /// in a single partition.
         STILL_OPEN,
 
-        /// This node does not lead the partition, or cannot write now.
+        /// This node is not the partition's leader, or cannot write now.
         NOT_LEADER
     }
 }

@@ -9,57 +9,62 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/// Transactions of producers: what one writes to several partitions, and the offsets that a consumer group commits with it, count together or not at all.
+/// Kafka's producer transactions: a producer's writes to several partitions, and the consumer
+/// offsets that it commits with them, take effect atomically.
 ///
-/// A producer has a name that outlives it, its *transactional id*. Whoever begins under that name ends whoever had it before. Thread-safe; nothing blocks.
+/// A *transactional id* identifies a producer across restarts. Initializing a producer with that id
+/// fences the previous instance. Thread-safe; nothing blocks.
 public interface ProducerTransactions {
 
-    /// Makes the place where transactions are remembered, if there is none yet.
+    /// Creates the `__transaction_state` topic if it does not exist yet.
     ///
-    /// @return whether there is one now
+    /// @return whether it exists now
     CompletableFuture<Boolean> ensureTopic();
 
-    /// The node that answers for that name; -1: nobody does at the moment.
+    /// Returns the id of the node that coordinates a transactional id; -1 if there is currently
+    /// none.
     int coordinator(String transactionalId);
 
-    /// A producer begins under a name. What its predecessor left open is given up first: until then
-    /// [Reason#BUSY].
+    /// Initializes a producer instance. An open transaction of the previous instance is aborted
+    /// first; until then the result is [Reason#BUSY].
     ///
-    /// @param timeoutMs a transaction that is open for longer is given up
-    /// @param expected who the producer is, if it goes on after an error; [Producer#NONE]: it is
-    ///     new
+    /// @param timeoutMs a transaction that stays open for longer is aborted
+    /// @param expected the producer's id and epoch if it is recovering from an error;
+    ///     [Producer#NONE] for a new instance
     CompletableFuture<Outcome> initProducer(String transactionalId, int timeoutMs, Producer expected);
 
-    /// Takes partitions into the producer's transaction, which is open then. Records can be written to them from now on.
+    /// Adds partitions to the producer's transaction, and opens it if necessary. The producer may
+    /// then write to them.
     ///
-    /// @param partitions ids of partitions of topics
-    /// @param groups consumer groups whose offsets it will commit
+    /// @param partitions ids of topic partitions
+    /// @param groups the consumer groups whose offsets it will commit
     CompletableFuture<Outcome> addPartitions(
             String transactionalId, Producer producer, Collection<Long> partitions, Collection<String> groups);
 
-    /// Ends the transaction. Readers see it when this completes.
+    /// Commits or aborts the transaction. Consumers see the result when this completes.
     ///
-    /// @param bumpsEpoch whether the producer uses version 2 of the transaction protocol; [Done] then
-    ///     has the id and epoch for its next transaction
+    /// @param bumpsEpoch whether the producer uses version 2 of the transaction protocol; [Done]
+    ///     then has the id and epoch for its next transaction
     CompletableFuture<Outcome> endTransaction(
             String transactionalId, Producer producer, boolean commit, boolean bumpsEpoch);
 
-    /// Whether version 2 of the transaction protocol is served: not before an upgrade is finalized.
+    /// Whether version 2 of the transaction protocol is supported. It is not until an upgrade is
+    /// finalized.
     boolean supportsEpochBump();
 
     /// Whether this node is the coordinator of a transactional id.
     boolean isCoordinator(String transactionalId);
 
-    /// The state of a transactional id on this node; `null` if it is unknown.
+    /// Returns the state of a transactional id on this node; `null` if it is unknown.
     @Nullable TransactionDescription find(String transactionalId);
 
-    /// All transactional ids that this node coordinates, in no order.
+    /// Lists the transactional ids that this node coordinates, in no particular order.
     List<TransactionDescription> list();
 
-    /// A producer with a name, and where its transaction stands.
+    /// A transactional id with its producer and the state of its transaction.
     ///
-    /// @param timeoutMs after which an open transaction is given up
-    /// @param sinceMs Unix time of the last change of `state`
+    /// @param timeoutMs the time after which an open transaction is aborted
+    /// @param sinceMs the Unix time of the last change of `state`
     /// @param partitions ids of the partitions that it may write to
     /// @param groups partitions of `__consumer_offsets` that it may commit offsets to
     /// @param commit whether the latest transaction is committed or is being committed
@@ -74,11 +79,11 @@ public interface ProducerTransactions {
             EndReason endReason,
             boolean commit) {}
 
-    /// Why the latest transaction of a producer ended.
+    /// The reason that a producer's latest transaction ended.
     enum EndReason implements NumberedEnum {
         /// Not recorded below format level 5.
         UNKNOWN(0),
-        /// It is open, or the producer has had none.
+        /// The transaction is open, or the producer has had none.
         NONE(1),
         /// The producer committed or aborted it.
         REQUESTED(2),
@@ -98,9 +103,9 @@ public interface ProducerTransactions {
         }
     }
 
-    /// Of a producer's transaction.
+    /// The state of a producer's transaction.
     enum State implements NumberedEnum {
-        /// None is open.
+        /// No transaction is open.
         EMPTY(0),
         OPEN(1),
         COMMITTING(2),
@@ -117,13 +122,13 @@ public interface ProducerTransactions {
             return number;
         }
 
-        /// Decided, and not all partitions know it.
+        /// Whether the outcome is decided, but not all partitions have their marker yet.
         public boolean isEnding() {
             return this == COMMITTING || this == ABORTING;
         }
     }
 
-    /// @param epoch grows with each instance that begins under the name
+    /// @param epoch increases with each instance that is initialized with the transactional id
     record Producer(long id, short epoch) {
         public static final Producer NONE = new Producer(-1, (short) -1);
 
@@ -132,22 +137,22 @@ public interface ProducerTransactions {
         }
     }
 
-    /// What became of a request.
+    /// The outcome of a request.
     sealed interface Outcome {}
 
-    /// @param producer who goes on
+    /// @param producer the id and epoch to use from now on
     record Done(Producer producer) implements Outcome {}
 
     record Rejected(Reason reason) implements Outcome {}
 
     enum Reason {
-        /// A newer instance has the name, or the transaction timed out.
+        /// A newer instance owns the transactional id, or the transaction timed out.
         FENCED,
-        /// Nobody has the name, or another id has it.
+        /// The transactional id is unknown, or belongs to another producer id.
         UNKNOWN_PRODUCER,
-        /// The last transaction is still being ended: again, soon.
+        /// The previous transaction is still being completed; retry shortly.
         BUSY,
-        /// There is no transaction to be ended in that way.
+        /// The transaction's state does not allow this request.
         WRONG_STATE,
         /// Another node coordinates the transactional id.
         NOT_COORDINATOR,

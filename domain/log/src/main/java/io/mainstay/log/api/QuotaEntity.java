@@ -4,14 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
 
-/// Whom a quota is for: a user, a client id, or a client id of a user.
+/// The entity that a quota applies to: a user, a client id, or a pair of both.
 ///
-/// @param user a name, or [#DEFAULT]; `null`: whoever it is
-/// @param client an id as clients give themselves, or [#DEFAULT]; `null`: whichever it is
+/// @param user a user name or [#DEFAULT]; `null` if the quota is not per user
+/// @param client a client id or [#DEFAULT]; `null` if the quota is not per client id
 public record QuotaEntity(@Nullable String user, @Nullable String client)
         implements Comparable<QuotaEntity> {
 
-    /// Each one that has no quota under its own name. Kafka calls it the default.
+    /// Kafka's default entity: matches each user or client id that has no quota of its own.
     public static final String DEFAULT = "";
 
     private static final Comparator<@Nullable String> NAMES =

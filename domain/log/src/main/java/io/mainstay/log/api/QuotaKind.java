@@ -2,13 +2,13 @@ package io.mainstay.log.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a quota bounds, at each node for itself.
+/// The quantity that a quota limits. Each node enforces quotas independently.
 public enum QuotaKind {
-    /// Bytes a second of requests that bring records.
+    /// Bytes per second of produce requests.
     PRODUCED("producer_byte_rate", 1),
-    /// Bytes a second of answers that bring records.
+    /// Bytes per second of fetch responses.
     FETCHED("consumer_byte_rate", 2),
-    /// Time that requests take of the node's event loops; 100 is one of them for all of the time.
+    /// Percentage of event loop time spent on requests; 100 is one whole event loop.
     TIME("request_percentage", 3);
 
     private final String key;
@@ -19,12 +19,12 @@ public enum QuotaKind {
         this.number = number;
     }
 
-    /// As Kafka calls it.
+    /// Kafka's configuration key.
     public String key() {
         return key;
     }
 
-    /// On disk; never used again for another one.
+    /// The code stored on disk. Codes are never reused.
     public int number() {
         return number;
     }

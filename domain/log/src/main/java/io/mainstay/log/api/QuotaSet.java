@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// All quotas at a moment. Immutable.
+/// An immutable snapshot of all client quotas.
 public final class QuotaSet {
 
     public static final QuotaSet NONE = new QuotaSet(new TreeMap<>());
 
     private final SortedMap<QuotaEntity, Map<QuotaKind, Double>> all;
 
-    /// @param all not changed any more; who is in it has a quota
+    /// @param all must not be modified afterwards; each entity in it has at least one quota
     public QuotaSet(SortedMap<QuotaEntity, Map<QuotaKind, Double>> all) {
         this.all = Collections.unmodifiableSortedMap(all);
     }
@@ -29,13 +29,14 @@ public final class QuotaSet {
         return all.isEmpty();
     }
 
-    /// What holds for a client.
+    /// The quota that applies to a client.
     ///
-    /// @param sharedBy who share it: all clients with that user, that client id, or both; a part
-    ///     that is `null` makes no difference
+    /// @param sharedBy the clients that share the quota: all with that user, that client id, or
+    ///     both; a `null` part matches any
     public record EffectiveQuota(QuotaEntity sharedBy, double rate) {}
 
-    /// The quota that is closest to a client, in Kafka's order: those of its user with its client id, then those of its user, then those of its client id. `null`: it has none.
+    /// Returns the most specific quota for a client, or `null` if it has none. The precedence is
+    /// Kafka's: user and client id, then user, then client id.
     public @Nullable EffectiveQuota resolve(QuotaKind kind, String user, String client) {
         EffectiveQuota found = find(kind, user, user, client);
         if (found == null) {
@@ -44,7 +45,7 @@ public final class QuotaSet {
         return found == null ? find(kind, null, user, client) : found;
     }
 
-    /// @param lookupUser under which users are looked for: that one, the others, or none
+    /// @param lookupUser the user part to look up: the client's user, the default, or `null`
     private @Nullable EffectiveQuota find(
             QuotaKind kind, @Nullable String lookupUser, String user, String client) {
         QuotaEntity sharedBy = new QuotaEntity(lookupUser == null ? null : user, client);

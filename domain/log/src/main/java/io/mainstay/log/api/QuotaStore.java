@@ -5,19 +5,19 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The [QuotaSet] of the cluster. Thread-safe.
+/// Stores the cluster's client quotas. Thread-safe.
 public interface QuotaStore {
 
-    /// How many users, client ids and pairs of them may have quotas.
+    /// The maximum number of entities (users, client ids and pairs) with quotas.
     int MAX_ENTITIES = 10_000;
 
     QuotaSet current();
 
-    /// Changes some, all in one step.
+    /// Applies the changes atomically.
     ///
-    /// @return empty when this node goes by it, otherwise why nothing happened
+    /// @return an empty string once this node has applied them, otherwise an error message
     CompletableFuture<String> change(List<Change> changes);
 
-    /// @param value above 0; `null`: there is none any more
+    /// @param value greater than 0; `null` removes the quota
     record Change(QuotaEntity entity, QuotaKind kind, @Nullable Double value) {}
 }

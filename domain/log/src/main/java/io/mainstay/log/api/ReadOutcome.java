@@ -2,28 +2,30 @@ package io.mainstay.log.api;
 
 import java.util.List;
 
-/// What was found in a partition from an offset on.
+/// The outcome of reading a partition from an offset.
 public sealed interface ReadOutcome {
 
-    /// @param records the first batch holds the offset that was asked for, and may begin before it; none if there are no newer ones
-    /// @param aborted for who reads committed records only: what they leave out
+    /// @param records the first batch contains the requested offset and may start before it; empty
+    ///     if there are no newer records
+    /// @param aborted the transactions that a `read_committed` consumer must skip
     record Found(PartitionOffsets offsets, StoredRecords records, List<AbortedTransaction> aborted)
             implements ReadOutcome {}
 
-    /// The offset is older than the oldest record, or newer than the next one.
+    /// The offset is below the log start offset or above the log end offset.
     record OutOfRange(PartitionOffsets offsets) implements ReadOutcome {}
 
-    /// There is no such partition, or not yet.
+    /// The partition does not exist, or does not exist yet.
     record NoPartition() implements ReadOutcome {}
 
     /// This node does not lead the partition.
     record NotLeader() implements ReadOutcome {}
 
-    /// The records cannot be read from the disk.
+    /// The records cannot be read from disk.
     ///
-    /// @param message for people: where
+    /// @param message a human-readable description with the location
     record Corrupt(String message) implements ReadOutcome {}
 
-    /// Records of `producerId` from `firstOffset` on do not count, up to where the log says that their transaction ended.
+    /// An aborted transaction: consumers skip the records of `producerId` from `firstOffset` up to
+    /// the abort marker.
     record AbortedTransaction(long producerId, long firstOffset) {}
 }

@@ -4,14 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// What people ask for who look into a partition. Nobody's place moves, and records of transactions
-/// that are open or were given up show, too.
+/// An operator's request to browse a partition. It changes no committed offset, and also returns
+/// records of open and aborted transactions.
 ///
-/// @param offset from which on
-/// @param sinceMs Unix time from which on, in place of `offset`; -1: `offset` says it
-/// @param key that records have; `null`: any
-/// @param maxRecords records
-/// @param maxFieldBytes of a key, a value or a header that are given
+/// @param offset the offset to start at
+/// @param sinceMs the Unix time to start at instead of `offset`; -1 to use `offset`
+/// @param key the key that records must have; `null` for any
+/// @param maxRecords the maximum number of records to return
+/// @param maxFieldBytes keys, values and header values are truncated to this length
 public record RecordSearch(
         TopicView topic,
         int partition,
@@ -21,13 +21,14 @@ public record RecordSearch(
         int maxRecords,
         int maxFieldBytes) {
 
-    /// @param next from where on nobody looked: records may follow there
-    /// @param error why there is nothing, a sentence; empty if all went well
+    /// @param next the first offset that was not scanned; more matches may follow
+    /// @param error an error message; empty on success
     public record Result(List<RecordPreview> records, long next, String error) {}
 
-    /// @param timeMs its Unix time
-    /// @param key the first bytes of it; `null`: it has none. `value` likewise, which then deletes the key
-    /// @param bytes of the whole value
+    /// @param timeMs the record's timestamp, in Unix time
+    /// @param key the first bytes of the key, or `null` if there is none. Likewise `value`, where
+    ///     `null` is a tombstone
+    /// @param bytes the size of the whole value
     public record RecordPreview(
             long offset,
             long timeMs,

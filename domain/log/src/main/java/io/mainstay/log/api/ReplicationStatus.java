@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.SortedSet;
 
-/// Reports which nodes hold partitions and how far they have replicated them. Thread-safe; nothing
-/// blocks.
+/// Reports which nodes host each partition and how far they have replicated it. Thread-safe;
+/// nothing blocks.
 public interface ReplicationStatus {
 
     /// A replica that has not caught up with its leader for this long is out of sync.
@@ -18,11 +18,12 @@ public interface ReplicationStatus {
     /// Whether a node is this one or connected to it.
     boolean isReachable(int node);
 
-    /// The nodes that hold a partition, by id, whether or not it has a leader.
+    /// Returns the ids of the nodes that host a partition, whether or not it has a leader.
     List<Integer> replicas(TopicView topic, int partition);
 
     /// The replicas that are reachable and have caught up with the leader within [#MAX_LAG_MS],
-    /// including the leader. Other nodes learn of a lagging replica about a second after the leader.
+    /// including the leader. Other nodes learn of a lagging replica about a second after the
+    /// leader.
     List<Integer> inSyncReplicas(TopicView topic, int partition);
 
     /// The state of the raft group that holds the cluster's metadata; `null` while it has no leader
@@ -31,10 +32,10 @@ public interface ReplicationStatus {
 
     /// A raft group as its leader sees it.
     ///
-    /// @param replicas all members, including the leader
+    /// @param replicas all replicas, including the leader
     record Quorum(int leader, int epoch, long highWatermark, List<Replica> replicas) {}
 
-    /// A member of a raft group.
+    /// A replica of a raft group.
     ///
     /// @param endOffset -1 if unknown
     /// @param sinceFetchMs time since its last fetch; -1 if it has not fetched from this leader

@@ -7,24 +7,25 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Records on their way to members of share groups, of partitions that this node leads. Thread-safe; nothing blocks.
+/// Delivers records to share group members and processes their acknowledgements, for the partitions
+/// that this node leads. Thread-safe; nothing blocks.
 public interface ShareGroupDelivery {
 
-    /// How long a member has a record before another one gets it, in milliseconds.
+    /// Returns the acquisition lock duration: the milliseconds that a member holds a record before
+    /// it is redelivered.
     int lockMs(String group);
 
-    /// Whether a group gets records of transactions only when these are committed.
+    /// Whether a group receives transactional records only after they are committed.
     boolean isReadCommitted(String group);
 
-    /// Where to read what a member may be given next.
+    /// Returns the offset to read from to find the next records for a member.
     ///
-    /// @return -1: there is nothing at the moment, or another node leads the partition
+    /// @return -1 if no record is available now, or another node leads the partition
     long nextFetchOffset(String group, TopicView topic, int partition);
 
-    /// Gives a member what is free among the records that were read from `from` on.
+    /// Acquires for a member the available records among those that were read at offset `from`.
     ///
-    /// @param found with [#isReadCommitted] as the group has it
-    /// @param maxRecords records
+    /// @param found read with the group's isolation level, see [#isReadCommitted]
     List<AcquiredRange> acquire(
             String group,
             TopicView topic,
@@ -34,25 +35,25 @@ public interface ShareGroupDelivery {
             ReadOutcome.Found found,
             int maxRecords);
 
-    /// @param last belongs to it
-    /// @param deliveryCount with this one
+    /// @param last inclusive
+    /// @param deliveryCount including this delivery
     record AcquiredRange(long first, long last, int deliveryCount) {}
 
-    /// Settles records that the member has; all of them, or none.
+    /// Acknowledges records that the member has acquired: all of them, or none.
     CompletableFuture<AckResult> acknowledge(
             String group, TopicView topic, int partition, String member, List<AckBatch> acks);
 
-    /// @param types one verdict for all records of the range, or one for each of them
+    /// @param types one type for the whole range, or one per record
     record AckBatch(long first, long last, List<AckType> types) {}
 
     enum AckType implements NumberedEnum {
         /// There is no record with that offset.
         GAP(0),
         ACCEPT(1),
-        /// Somebody shall get it again.
+        /// Makes the record available for redelivery.
         RELEASE(2),
         REJECT(3),
-        /// The member needs more time.
+        /// Extends the acquisition lock.
         RENEW(4);
 
         private final int number;
@@ -66,25 +67,25 @@ public interface ShareGroupDelivery {
             return number;
         }
 
-        /// `null`: there is no verdict of that number.
+        /// Returns `null` for an unknown number.
         public static @Nullable AckType of(int number) {
             return NumberedEnum.find(AckType.class, number);
         }
     }
 
     enum AckResult {
-        /// It is in the log, and counts after any crash.
+        /// The acknowledgement is in the raft log and survives any crash.
         DONE,
-        /// The member does not have all of these records, or no longer.
+        /// The member does not hold all of these records, or no longer does.
         NOT_ACQUIRED,
-        /// Another node leads the partition, or will: the records are given again.
+        /// Another node leads the partition, or is about to. The records will be redelivered.
         LEADER_CHANGED
     }
 
-    /// Gives back at once all that a member has.
+    /// Immediately releases all records that a member has acquired.
     void release(String group, String member);
 
-    /// Calls `onAvailable` when records of a partition may be free again that somebody had, until
-    /// the answer is closed.
+    /// Calls `onAvailable` when acquired records of a partition may have become available again,
+    /// until the returned handle is closed.
     AutoCloseable watch(List<Long> partitions, Runnable onAvailable);
 }

@@ -1,8 +1,8 @@
 package io.mainstay.log.api;
 
-/// One partition of a topic for one share group.
+/// Identifies a share-partition: one topic partition as consumed by one share group.
 ///
-/// @param partition its id, see [TopicView#partitionId]
+/// @param partition the partition id, see [TopicView#partitionId]
 public record ShareGroupPartition(String group, long partition) implements Comparable<ShareGroupPartition> {
 
     @Override

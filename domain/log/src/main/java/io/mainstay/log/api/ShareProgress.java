@@ -4,29 +4,29 @@ import io.mainstay.common.NumberedEnum;
 
 import java.util.List;
 
-/// How far a share group is with a partition.
+/// The durable progress of a share group in a partition.
 ///
-/// @param epoch of this state: rises when a tool puts the group elsewhere
-/// @param start the first offset that is not settled; [#UNKNOWN]: nobody has read yet
-/// @param ranges what is known of offsets from there on, in their order; what is missing was never
-///     given to anybody
+/// @param epoch the state epoch; increases when a tool resets the group's offset
+/// @param start the first offset that is not settled; [#UNKNOWN] before the first read
+/// @param ranges the states of offsets from `start` on, in offset order; offsets that are not
+///     listed were never delivered
 public record ShareProgress(int epoch, long start, List<Range> ranges) {
 
     public static final long UNKNOWN = -1;
 
-    /// @param last of the range, which belongs to it
-    /// @param deliveryCount how often they were given
+    /// @param last inclusive
+    /// @param deliveryCount the number of times that these records were delivered
     public record Range(long first, long last, DeliveryState state, int deliveryCount) {}
 
-    /// What becomes of records that were given.
+    /// The state of records that were delivered at least once.
     public enum DeliveryState implements NumberedEnum {
-        /// Somebody gets them again.
+        /// Available for redelivery.
         AVAILABLE(0),
-        /// They are done with.
+        /// Never delivered again.
         SETTLED(1),
-        /// A member rejected them: they are on their way to the group's dead letters.
+        /// Rejected by a member, and waiting to be written to the group's dead letter topic.
         REJECTED(2),
-        /// They were given as often as the group allows: likewise.
+        /// At the group's delivery limit, and waiting to be written to its dead letter topic.
         EXHAUSTED(3);
 
         private final int number;
@@ -41,7 +41,7 @@ public record ShareProgress(int epoch, long start, List<Range> ranges) {
         }
     }
 
-    /// Records behind the start that are done with.
+    /// Counts the settled records after the start offset.
     public long settledAfterStart() {
         return ranges.stream()
                 .filter(range -> range.state() == DeliveryState.SETTLED)

@@ -4,18 +4,19 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 
-/// Which share group reads which partitions from where, for their coordinator: of partitions that any node leads, if this one has a copy. Thread-safe.
+/// Stores the progress of share groups, for their coordinator. Covers every partition with a
+/// replica on this node, whichever node leads it. Thread-safe.
 public interface ShareProgressStore {
 
-    /// A group reads a partition from now on, or from another offset if the epoch is new.
+    /// Initializes a group's start offset in a partition, or resets it if the epoch is new.
     ///
-    /// @param start [ShareProgress#UNKNOWN]: from what comes after its first member asks
-    /// @return whether it is so, on the disk
+    /// @param start [ShareProgress#UNKNOWN] to choose the offset at the group's first fetch
+    /// @return whether the state is durable
     CompletableFuture<Boolean> initialize(ShareGroupPartition key, int epoch, long start);
 
-    /// @return whether it is forgotten, on the disk
+    /// @return whether the deletion is durable
     CompletableFuture<Boolean> delete(ShareGroupPartition key);
 
-    /// `null`: the group does not read that partition.
+    /// Returns `null` if the group does not consume that partition.
     @Nullable ShareProgress progress(ShareGroupPartition key);
 }

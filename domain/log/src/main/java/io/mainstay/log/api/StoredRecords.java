@@ -3,7 +3,7 @@ package io.mainstay.log.api;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Whole batches of records that follow each other, as their producers sent them, with their offsets.
+/// Consecutive whole record batches, as their producers sent them, with their offsets filled in.
 public interface StoredRecords {
 
     StoredRecords NONE =
@@ -21,20 +21,22 @@ public interface StoredRecords {
 
     int bytes();
 
-    /// The offset behind the last record; 0 if there are none.
+    /// Returns the offset after the last record; 0 if there are no records.
     default long nextOffset() {
         return 0;
     }
 
-    /// The [#bytes] in order. The buffers are the caller's, what is in them is not to be changed. Any thread.
+    /// Returns the [#bytes] in order. The caller owns the buffers but must not modify their
+    /// content. Any thread.
     List<ByteBuffer> parts();
 
-    /// The same for who writes them to memory of its own, each once and in order.
+    /// Like [#parts], for a caller that copies the bytes into its own memory. It must copy each
+    /// piece once, in order.
     default List<Piece> pieces() {
         return parts().stream().map(Piece::of).toList();
     }
 
-    /// Some of the bytes, 1 MiB at most.
+    /// A part of the bytes, at most 1 MiB.
     interface Piece {
 
         static Piece of(ByteBuffer part) {
@@ -53,14 +55,14 @@ public interface StoredRecords {
 
         int bytes();
 
-        /// Puts its bytes at the position of `target`, which moves behind them.
+        /// Writes the bytes at the position of `target`, and advances that position.
         ///
         /// @throws java.io.UncheckedIOException if a batch above 1 MiB was deleted since it was
-        ///     found; [StoredRecords#parts] and [StoredRecords#copy] likewise
+        ///     found; also thrown by [StoredRecords#parts] and [StoredRecords#copy]
         void copyTo(ByteBuffer target);
     }
 
-    /// As a buffer of their own.
+    /// Copies all bytes into a new buffer.
     default ByteBuffer copy() {
         ByteBuffer copy = ByteBuffer.allocate(bytes());
         parts().forEach(copy::put);

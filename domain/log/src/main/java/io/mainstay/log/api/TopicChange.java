@@ -4,23 +4,24 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 
-/// What somebody wants to be otherwise with topics.
+/// A request to create, delete, grow or configure a topic.
 public sealed interface TopicChange {
 
     String name();
 
-    /// @param partitions 1 and up
+    /// @param partitions at least 1
     record Create(String name, int partitions, Map<String, String> settings)
             implements TopicChange {}
 
-    /// With all its records.
+    /// Deletes the topic with all its records.
     record Delete(String name) implements TopicChange {}
 
-    /// Records stay where they are; new ones with a key may go elsewhere than older ones.
+    /// Adds partitions. Existing records do not move, so a key may map to another partition than
+    /// before.
     ///
-    /// @param partitions in all; more than there are
+    /// @param partitions the new total, which must exceed the current count
     record Grow(String name, int partitions) implements TopicChange {}
 
-    /// @param settings those to change; `null`: as usual again
+    /// @param settings the settings to change; a `null` value restores the default
     record Configure(String name, Map<String, @Nullable String> settings) implements TopicChange {}
 }

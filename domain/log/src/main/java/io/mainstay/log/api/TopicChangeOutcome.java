@@ -1,15 +1,15 @@
 package io.mainstay.log.api;
 
-/// What became of a [TopicChange].
+/// The outcome of a [TopicChange].
 public sealed interface TopicChangeOutcome {
 
-    /// @param topic after the change, or before it was deleted
+    /// @param topic the topic after the change, or before its deletion
     record Done(TopicView topic) implements TopicChangeOutcome {}
 
-    /// @param message for people
+    /// @param message a human-readable reason
     record Rejected(Reason reason, String message) implements TopicChangeOutcome {}
 
-    /// It may have happened or not.
+    /// The change may or may not have been applied.
     record Unknown(String message) implements TopicChangeOutcome {}
 
     enum Reason {
@@ -18,7 +18,7 @@ public sealed interface TopicChangeOutcome {
         BAD_NAME,
         BAD_PARTITIONS,
         BAD_SETTING,
-        /// Later, perhaps.
+        /// A later retry may succeed.
         UNAVAILABLE
     }
 }

@@ -7,9 +7,9 @@ import java.util.List;
 
 /// The settings of a topic: the keys of Kafka 4.4, with its types and defaults.
 ///
-/// The ranges are Kafka's too, except where release 0.2.0 gave a meaning to further values. Keys
-/// about Kafka's files, tiered storage and replica moves are stored and shown, because tools set
-/// them, and change nothing that a client can see.
+/// The ranges are also Kafka's, except where release 0.2.0 accepted further values. Keys for
+/// Kafka's segment files, tiered storage and replica moves are stored and reported because tools
+/// set them. They have no effect that a client can see.
 public enum TopicSetting {
     CLEANUP_POLICY(
             "cleanup.policy",
@@ -144,7 +144,7 @@ public enum TopicSetting {
         FRACTION,
         SWITCH,
         CHOICE,
-        /// Some of the words, separated by commas.
+        /// A comma-separated subset of the allowed words.
         LIST,
         /// Pairs `partition:node` separated by commas, or `*`.
         REPLICAS
@@ -152,8 +152,8 @@ public enum TopicSetting {
 
     /// The allowed values of a setting.
     ///
-    /// @param min of a number, inclusive as is `max`
-    /// @param words of a choice or a list
+    /// @param min the lower bound of a number; `min` and `max` are inclusive
+    /// @param words the options of a choice or a list
     public record AllowedValues(Kind kind, long min, long max, List<String> words) {
 
         static final AllowedValues SWITCH = words(Kind.SWITCH, "true", "false");
@@ -174,7 +174,7 @@ public enum TopicSetting {
 
     private final String key;
 
-    @SuppressWarnings("ImmutableEnumChecker") // Its list is unmodifiable.
+    @SuppressWarnings("ImmutableEnumChecker") // Immutable: its list is unmodifiable.
     private final AllowedValues allowed;
 
     private final String defaultValue;
@@ -203,7 +203,6 @@ public enum TopicSetting {
         return allowed;
     }
 
-    /// The default value.
     public String defaultValue() {
         return defaultValue;
     }
@@ -220,7 +219,7 @@ public enum TopicSetting {
                 : Arrays.stream(value.split(",", -1)).map(String::trim).toList();
     }
 
-    /// `null` if there is none of that name.
+    /// Returns `null` for an unknown key.
     public static @Nullable TopicSetting of(String key) {
         for (TopicSetting setting : values()) {
             if (setting.key.equals(key)) {

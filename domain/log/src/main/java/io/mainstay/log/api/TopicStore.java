@@ -10,49 +10,53 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Topics and their records, for heads and other domains. Thread-safe; nothing blocks.
+/// Manages topics and appends and reads their records, for protocol heads and other domains.
+/// Thread-safe; nothing blocks.
 public interface TopicStore {
 
-    /// Bytes of ordinary requests that a caller may have in [#append] at a time.
+    /// The maximum bytes of normal-sized requests that a caller may have in flight in [#append].
     long MAX_APPEND_BYTES_IN_FLIGHT = Math.max(8 << 20, Runtime.getRuntime().maxMemory() / 32);
 
-    /// What each queue behind [#append] takes before it rejects: twice [#MAX_APPEND_BYTES_IN_FLIGHT],
-    /// and the eighth of the heap that large requests may bring in small batches.
+    /// The capacity of each queue behind [#append]; a full queue rejects. It is twice
+    /// [#MAX_APPEND_BYTES_IN_FLIGHT], plus the eighth of the heap that large requests may bring in
+    /// small batches.
     long MAX_QUEUED_BYTES = 2 * MAX_APPEND_BYTES_IN_FLIGHT + Runtime.getRuntime().maxMemory() / 8;
 
     TopicsView topics();
 
-    /// The number of this node among those of its cluster, from 1 on.
+    /// Returns this node's id. Ids start at 1.
     int nodeId();
 
-    /// Who leads a partition and has it, as far as this node knows; `null` if nobody leads it or this node has no copy.
+    /// Returns a partition's leader and replicas as known to this node; `null` if it has no leader
+    /// or this node has no replica.
     @Nullable Leadership leadership(TopicView topic, int partition);
 
-    /// Replicas of partitions, and which of them are in sync.
+    /// Returns the replica assignment and in-sync replicas of partitions.
     ReplicationStatus replication();
 
-    /// Where clients of a head find the other nodes that can be reached, `host:port` by the node's number.
+    /// Returns the client endpoints of the other reachable nodes, as `host:port` by node id.
     ///
-    /// @param head id of its port, as `kafka`
+    /// @param head the id of the listener, for example `kafka`
     SortedMap<Integer, String> remoteEndpoints(String head);
 
-    /// Completes when this node has the topic as it is then.
+    /// Creates, alters or deletes a topic. Completes when this node has applied the change.
     CompletableFuture<TopicChangeOutcome> change(TopicChange change);
 
-    /// Says what would become of a change. Nothing happens.
+    /// Returns the outcome that a change would have, without applying it.
     CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change);
 
-    /// Which offsets a partition has; `null` if it is not there or not led here.
+    /// Returns a partition's offsets; `null` if it does not exist or this node is not its leader.
     @Nullable PartitionOffsets leaderOffsets(TopicView topic, int partition);
 
-    /// As [#leaderOffsets], where another node leads, too: as far as this node's copy goes, which
-    /// may be a moment behind.
+    /// Like [#leaderOffsets], but also works on a follower. Uses the local replica, which may lag
+    /// briefly.
     @Nullable PartitionOffsets localOffsets(TopicView topic, int partition);
 
-    /// Appends one batch of records, as Kafka's producers make it, if it is valid for the topic. Batches of one caller to a partition get their offsets in the order of calls.
+    /// Validates and appends one record batch in Kafka's producer format. One caller's batches for
+    /// a partition get their offsets in call order.
     ///
     /// @param batch copied before this returns
-    /// @param transaction `null` if the request names no transactional id
+    /// @param transaction `null` if the request has no transactional id
     /// @param minInSync whether the topic's `min.insync.replicas` applies, as with `acks=all`
     /// @param done called once, on this or another thread
     void append(
@@ -63,59 +67,64 @@ public interface TopicStore {
             boolean minInSync,
             Consumer<AppendOutcome> done);
 
-    /// As [#append] with `minInSync`, whoever leads the partition, if this node has a copy of it. For batches whose producer numbers nothing.
+    /// Like [#append] with `minInSync`, but a follower forwards the batch to the leader. This node
+    /// must have a replica. Only for batches of non-idempotent producers.
     void appendOrForward(
             TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done);
 
-    /// Finds records by offset.
+    /// Reads records by offset, on the leader.
     ///
-    /// @param done called once, on this thread if what is asked for is in memory
+    /// @param done called once; on the calling thread if the requested records are in memory
     void read(ReadRequest read, Consumer<ReadOutcome> done);
 
-    /// As [#read] in this node's copy, as [#localOffsets].
+    /// Like [#read], but from the local replica, which may lag; see [#localOffsets].
     void readLocal(ReadRequest read, Consumer<ReadOutcome> done);
 
-    /// Finds the first record with that timestamp or a later one, in this node's replica, as
+    /// Finds the first record with that timestamp or a later one, in the local replica; see
     /// [#localOffsets]. Fails if records cannot be read, or after 30 s.
     ///
     /// @param timeMs Unix time in milliseconds
     CompletableFuture<Optional<TimedOffset>> offsetForTime(
             TopicView topic, int partition, long timeMs);
 
-    /// As [#offsetForTime], for the first record with the highest timestamp.
+    /// Like [#offsetForTime], but finds the first record with the highest timestamp.
     CompletableFuture<Optional<TimedOffset>> offsetOfMaxTimestamp(TopicView topic, int partition);
 
-    /// The highest timestamp of the batch at an offset that was just appended; -1 if it is gone.
+    /// Returns the max timestamp of the batch that was just appended at an offset; -1 if it was
+    /// already deleted.
     long batchTimestamp(TopicView topic, int partition, long offset);
 
-    /// Looks into a partition, for people.
+    /// Browses a partition's records, for the admin API.
     CompletableFuture<RecordSearch.Result> search(RecordSearch search);
 
-    /// Records before an offset go.
+    /// Deletes the records before an offset.
     ///
-    /// @param before -1: all there are
+    /// @param before -1 deletes all records
     void truncate(TopicView topic, int partition, long before, Consumer<AppendOutcome> done);
 
-    /// Finds where a leader epoch ended, as Kafka's `OffsetForLeaderEpoch` does. The current epoch
-    /// ends at the end of the partition, whether or not it has records. `null` as [#leaderOffsets].
+    /// Finds the end offset of a leader epoch, like Kafka's `OffsetForLeaderEpoch`. The current
+    /// epoch ends at the log end offset, whether or not it has records. Returns `null` in the same
+    /// cases as [#leaderOffsets].
     @Nullable EpochEnd endOfEpoch(TopicView topic, int partition, int epoch);
 
-    /// The leader epoch of the record at an offset, or the current one from the end of the
-    /// partition on; -1 if the partition is not led here.
+    /// Returns the leader epoch of the record at an offset, or the current epoch at and after the
+    /// log end offset; -1 if this node is not the leader.
     int epochAt(TopicView topic, int partition, long offset);
 
-    /// Calls `onChange` each time when one of these partitions has changed, until the answer is
-    /// closed. Not for what blocks.
+    /// Calls `onChange` whenever one of the partitions changes, until the returned handle is
+    /// closed. The callback must not block.
     AutoCloseable watch(Collection<Long> partitions, Runnable onChange);
 
-    /// @param node that leads
-    /// @param epoch grows with each leader
-    /// @param replicas nodes that have the partition
+    /// @param node the leader's id
+    /// @param epoch increases with each new leader
+    /// @param replicas the ids of the nodes that host the partition
     record Leadership(int node, int epoch, List<Integer> replicas) {}
 
-    /// @param committedOnly nothing from where a transaction is open on
-    /// @param maxBytes the first batch is given whatever its size
-    /// @param forClient records go to one of Kafka's clients: they may be read when their [pieces][StoredRecords#pieces] are copied, and end with a part of a batch if that fails
+    /// @param committedOnly whether to stop at the last stable offset (`read_committed`)
+    /// @param maxBytes a soft limit: the first batch is returned whatever its size
+    /// @param forClient whether the records go to a Kafka client. They may then be read lazily,
+    ///     when their [pieces][StoredRecords#pieces] are copied, and end with a partial batch if
+    ///     that read fails
     record ReadRequest(
             TopicView topic,
             int partition,
@@ -133,6 +142,6 @@ public interface TopicStore {
     /// A record that was found by its timestamp.
     record TimedOffset(long offset, long timestampMs, int leaderEpoch) {}
 
-    /// @param epoch -1: there is none
+    /// @param epoch -1 if there is no such epoch
     record EpochEnd(int epoch, long endOffset) {}
 }

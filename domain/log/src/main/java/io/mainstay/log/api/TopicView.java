@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/// A topic. Immutable.
+/// An immutable snapshot of a topic's metadata.
 ///
-/// @param id unique for ever: a topic of the same name that is made later has another one
-/// @param number the same, shorter, and a part of the ids of its partitions
-/// @param raftGroups raft group of each partition
-/// @param settings that were given, by their names; the others are as [TopicSetting] says
+/// @param id never reused: a topic that is recreated with the same name gets a new id
+/// @param number a shorter id, also never reused, that is part of the topic's partition ids
+/// @param raftGroups the raft group of each partition
+/// @param settings the explicit settings by key; the others have their [TopicSetting] default
 /// @param legacy whether it was created and last altered below format level 5. It then behaves as
-///     in
-///     release 0.2.0: `compression.type`, timestamp bounds and `min.insync.replicas` have no effect
+///     in release 0.2.0: `compression.type`, timestamp bounds and `min.insync.replicas` have no
+///     effect
 /// @param arrivalMarks by partition, for those that have had a future timestamp
 public record TopicView(
         String name,
@@ -32,21 +32,19 @@ public record TopicView(
         return raftGroups.size();
     }
 
-    /// The id of a partition, by which everybody but clients knows it.
+    /// Returns the internal id of a partition. Only clients use topic name and index instead.
     ///
-    /// @param index from 0 on
+    /// @param index starts at 0
     public long partitionId(int index) {
         return (long) number << 32 | index;
     }
 
-    /// The number of the topic that a partition belongs to.
-    ///
-    /// @param partition its id
+    /// Extracts the topic number from a partition id.
     public static int numberOf(long partition) {
         return (int) (partition >>> 32);
     }
 
-    /// Its index in that topic.
+    /// Extracts the partition index from a partition id.
     public static int indexOf(long partition) {
         return (int) partition;
     }
@@ -55,17 +53,17 @@ public record TopicView(
         return index >= 0 && index < raftGroups.size();
     }
 
-    /// The value that holds: its own, or the usual one.
+    /// Returns the effective value: the topic's own, or the default.
     public String setting(TopicSetting setting) {
         return settings.getOrDefault(setting.key(), setting.defaultValue());
     }
 
-    /// Whether records go that newer ones with the same key replaced.
+    /// Whether `cleanup.policy` includes `compact`.
     public boolean isCompacted() {
         return setting(TopicSetting.CLEANUP_POLICY).contains("compact");
     }
 
-    /// The value of a setting that is a number.
+    /// Returns the effective value of a numeric setting.
     public long number(TopicSetting setting) {
         return Long.parseLong(setting(setting));
     }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// All topics at a moment. Immutable.
+/// An immutable snapshot of all topics.
 public final class TopicsView {
 
     public static final TopicsView NONE = new TopicsView(Map.of(), 0);
@@ -21,7 +21,7 @@ public final class TopicsView {
     private final int created;
 
     /// @param byName copied
-    /// @param created how many topics there ever were
+    /// @param created the number of topics ever created
     public TopicsView(Map<String, TopicView> byName, int created) {
         this.created = created;
         this.byName = Collections.unmodifiableMap(new TreeMap<>(byName));
@@ -31,12 +31,13 @@ public final class TopicsView {
         }
     }
 
-    /// By name.
+    /// Returns all topics, sorted by name.
     public Collection<TopicView> all() {
         return byName.values();
     }
 
-    /// Whether this moment is behind the birth of the topic with that number. If so and it is not here, it is gone for ever.
+    /// Whether the topic with that number was created before this snapshot. If so and it is absent,
+    /// it is permanently deleted.
     public boolean wasCreated(int number) {
         return number <= created;
     }
@@ -45,7 +46,7 @@ public final class TopicsView {
         return byName.get(name);
     }
 
-    /// By [TopicView#number].
+    /// Looks up a topic by its [TopicView#number].
     public @Nullable TopicView topic(int number) {
         return byNumber.get(number);
     }

@@ -1,6 +1,6 @@
 package io.mainstay.log.api;
 
-/// What a request says about the transaction of its records or offsets.
+/// The transaction that a produce or offset commit request refers to.
 ///
 /// @param addsPartition whether the write adds its partition to the transaction, as in version 2 of
 ///     Kafka's transaction protocol; otherwise the producer must have added it before

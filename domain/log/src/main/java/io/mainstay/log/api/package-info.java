@@ -1,5 +1,5 @@
-/// What heads and other domains may ask of the log: topics, and records by offset. Start with
-/// [TopicStore].
+/// The API that protocol heads and other domains use to manage topics and to append and read
+/// records by offset. Start with [TopicStore].
 @NullMarked
 package io.mainstay.log.api;
 

@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// The facts about a producer's batch that a protocol checks against its request.
+/// The properties of a producer's batch that a protocol head checks against its request.
 ///
-/// @param malformed why the bytes are not exactly one batch; the other fields are then false
+/// @param malformed the rejection if the bytes are not exactly one batch; the other fields are then
+///     false
 public record BatchEnvelope(@Nullable Rejected malformed, boolean transactional, boolean zstd) {
 
     /// @param batch from its position to its limit; any bytes

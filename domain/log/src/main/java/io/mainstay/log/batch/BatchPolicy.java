@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The settings of a topic that decide whether a batch is accepted, and how it is stored.
 ///
-/// @param maxRecordBytes of one record of a compressed batch, after decompression
+/// @param maxRecordBytes the limit for one record of a compressed batch, after decompression
 /// @param maxBeforeMs how far a record's timestamp may be in the past
 /// @param maxAfterMs how far it may be in the future
-/// @param compression of stored batches; `null`: as the producer sent them
+/// @param compression the codec of stored batches; `null` keeps the producer's
 public record BatchPolicy(
         int maxBatchBytes,
         int maxRecordBytes,

@@ -50,8 +50,8 @@ final class BatchRewriter {
                 .putInt(BatchHeader.LENGTH_AT, written.limit() - BatchHeader.BEFORE_LENGTH_BYTES);
     }
 
-    /// Drops what exceeds the limit. It does not throw, so that a codec always closes cleanly and
-    /// frees its native memory.
+    /// Discards bytes beyond the limit. It does not throw, so that a codec always closes cleanly
+    /// and frees its native memory.
     private static final class BoundedOutput extends ByteBufferOutputStream {
 
         private final int maxBytes;
@@ -65,7 +65,7 @@ final class BatchRewriter {
         private boolean fits(int bytes) {
             overflowed |= bytes > maxBytes - position();
             if (!overflowed && bytes > remaining()) {
-                // Doubles; the superclass grows by a tenth.
+                // Doubles the capacity; the superclass would grow it by only a tenth.
                 ensureRemaining(Math.clamp(position(), bytes, maxBytes - position()));
             }
             return !overflowed;

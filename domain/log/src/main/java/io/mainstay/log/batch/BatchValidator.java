@@ -17,16 +17,16 @@ import java.util.List;
 /// Validates the records of a batch by the rules of Kafka's `LogValidator`, and produces the batch
 /// to store.
 ///
-/// An accepted batch has exactly as many well-formed records as its header says, numbered from 0,
-/// the highest timestamp of its records in the header, and the topic's codec. A batch that is like
-/// that already is passed through without a copy.
+/// An accepted batch has exactly as many well-formed records as its header declares, numbered from
+/// 0. Its header has the max timestamp of its records, and it uses the topic's codec. A batch that
+/// already conforms is returned without a copy.
 ///
-/// Three things are stricter than Kafka, which stores such batches and lets consumers fail or see
-/// wrong offsets: record lengths are checked in compressed batches too, records of uncompressed
-/// batches are renumbered too, and the decompressed size is bounded.
+/// Three checks are stricter than Kafka, which stores such batches and lets consumers fail or see
+/// wrong offsets: record lengths are also checked in compressed batches, records of uncompressed
+/// batches are also renumbered, and the decompressed size is bounded.
 public final class BatchValidator {
 
-    /// Invalid records of one batch that are reported one by one.
+    /// The maximum number of invalid records per batch that are reported individually.
     static final int MAX_RECORD_ERRORS = 4096;
 
     private static final long NO_TIMESTAMP = -1;

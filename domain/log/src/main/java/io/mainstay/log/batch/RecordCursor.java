@@ -28,13 +28,14 @@ public final class RecordCursor implements Closeable {
 
     private static final int WINDOW_BYTES = 16 << 10;
 
-    /// Windows and the codecs' buffers, of a few fixed sizes, for each thread.
+    /// A per-thread pool of windows and codec buffers, in a few fixed sizes.
     private static final ThreadLocal<BufferSupplier> BUFFERS =
             ThreadLocal.withInitial(BufferSupplier::create);
 
     private final ByteBuffer pooled;
 
-    /// Uncompressed batches are copied here too: single bytes of a direct buffer are slower to read.
+    /// Uncompressed batches are copied here too: single bytes of a direct buffer are slower to
+    /// read.
     private final byte[] window;
 
     private final ByteBuffer records;
@@ -47,7 +48,7 @@ public final class RecordCursor implements Closeable {
 
     private int limit;
 
-    /// Bytes of earlier windows.
+    /// The total bytes of all earlier windows.
     private long windowStart;
 
     private long recordEnd;
@@ -56,7 +57,7 @@ public final class RecordCursor implements Closeable {
     private int offsetDelta;
 
     /// @param batch from its position to its limit; not modified
-    /// @param maxRecordBytes of one record of a compressed batch
+    /// @param maxRecordBytes the limit for one record of a compressed batch
     public RecordCursor(ByteBuffer batch, int maxRecordBytes) {
         baseTimestamp = batch.getLong(batch.position() + BatchHeader.BASE_TIMESTAMP_AT);
         int codec = BatchHeader.codec(batch);

@@ -16,10 +16,10 @@ final class SnappyLengthValidator {
     private static final long MAGIC = 0x82534E4150505900L;
     private static final int HEADER_BYTES = 16;
 
-    /// The densest element of the format copies 64 bytes and takes 3.
+    /// The densest element of the format expands 3 bytes to 64.
     private static final int MAX_RATIO = 22;
 
-    /// A block is decompressed as a whole, so this is what one batch can take of the heap.
+    /// A block is decompressed as a whole, so this bounds the heap that one batch can use.
     private static final long MAX_BLOCK_BYTES =
             Math.min(
                     BatchRules.MAX_DECOMPRESSED_RECORD_BYTES, Runtime.getRuntime().maxMemory() / 8);

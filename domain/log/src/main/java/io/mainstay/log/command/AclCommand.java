@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/// Changes ACLs: removes some, then adds others. In bytes two lists, each with its length in front.
+/// Removes some ACLs, then adds others. Encoded as two length-prefixed lists.
 public record AclCommand(List<KafkaAcl> added, List<KafkaAcl> removed) {
 
-    /// Since which it is read.
+    /// The format level that introduced this command.
     public static final int LEVEL = FormatLevel.CLUSTERS;
 
     private static final int FIELDS = 7;
@@ -31,7 +31,7 @@ public record AclCommand(List<KafkaAcl> added, List<KafkaAcl> removed) {
         return new AclCommand(read(in), read(in));
     }
 
-    /// Also for snapshots.
+    /// Also used for snapshots.
     public static void write(Collection<KafkaAcl> acls, FieldWriter out) {
         out.number(acls.size());
         for (KafkaAcl acl : acls) {

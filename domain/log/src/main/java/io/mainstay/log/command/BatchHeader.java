@@ -2,25 +2,24 @@ package io.mainstay.log.command;
 
 import java.nio.ByteBuffer;
 
-/// The head of a batch of records in Kafka's format 2, which is how records are sent, stored and
-/// read.
+/// The header of a record batch in Kafka's format 2, in which records are sent, stored and read.
 ///
 /// ```
 ///  0            8        12       16      17    21           23                27       35      43           51       53         57      61
 ///  +------------+--------+--------+-------+-----+------------+-----------------+--------+-------+------------+--------+----------+-------+--------
-///  | baseOffset | length | leader | magic | crc | attributes | lastOffsetDelta | first  | most  | producerId | epoch  | sequence | count | records
+///  | baseOffset | length | leader | magic | crc | attributes | lastOffsetDelta | base   | max   | producerId | epoch  | sequence | count | records
 ///  |            |        | epoch  |       |     |            |                 | timeMs | timeMs|            |        |          |       |
 ///  +------------+--------+--------+-------+-----+------------+-----------------+--------+-------+------------+--------+----------+-------+--------
 /// ```
-/// Big-endian. `length` counts the bytes behind itself; `crc` is the CRC32C of everything behind
-/// itself. Offset and leader epoch lie before it, so they are written when a batch is read, and the
-/// rest stays as its producer sent it.
+/// Big-endian. `length` counts the bytes after it; `crc` is the CRC32C of everything after it. The
+/// base offset and leader epoch precede the CRC, so they are filled in when a batch is read, and
+/// the rest stays as the producer sent it.
 ///
-/// @param lastOffsetDelta offset of the last record, counted from the first
-/// @param maxTimestampMs the highest time of a record, Unix time in milliseconds; -1 if records
-///     have none
-/// @param producerId -1: the producer numbers nothing
-/// @param sequence of the first record among those that the producer sent to this partition
+/// @param lastOffsetDelta the offset of the last record, relative to the first
+/// @param maxTimestampMs the highest record timestamp, in Unix milliseconds; -1 if the records have
+///     none
+/// @param producerId -1 for a non-idempotent producer
+/// @param sequence the first record's sequence number, counted per producer and partition
 public record BatchHeader(
         short attributes,
         int lastOffsetDelta,
@@ -31,7 +30,7 @@ public record BatchHeader(
 
     public static final int BYTES = 61;
 
-    /// Bytes that are written when a batch is read.
+    /// The length of the prefix that is rewritten when a batch is read.
     public static final int PATCHED_BYTES = 16;
 
     public static final int LENGTH_AT = 8;
@@ -41,10 +40,10 @@ public record BatchHeader(
     public static final int ATTRIBUTES_AT = 21;
     public static final int COUNT_AT = 57;
 
-    /// The only format that is taken.
+    /// The only supported record format.
     public static final int MAGIC = 2;
 
-    /// Bytes that `length` does not count.
+    /// The length of the prefix that `length` does not count.
     public static final int BEFORE_LENGTH_BYTES = 12;
 
     private static final int LAST_OFFSET_DELTA_AT = 23;
@@ -60,13 +59,13 @@ public record BatchHeader(
     public static final int UNCOMPRESSED = 0;
     public static final int ZSTD = 4;
 
-    /// Attribute: all records have the highest time of the batch.
+    /// Attribute bit for LogAppendTime: all records have the batch's max timestamp.
     public static final int LOG_APPEND_TIME = 0x08;
 
     private static final int TRANSACTIONAL = 0x10;
     private static final int CONTROL = 0x20;
 
-    /// @param batch begins at the buffer's position, and has at least [#BYTES]
+    /// @param batch starts at the buffer's position, and has at least [#BYTES] bytes
     public static BatchHeader read(ByteBuffer batch) {
         int at = batch.position();
         return new BatchHeader(
@@ -78,7 +77,7 @@ public record BatchHeader(
                 batch.getInt(at + SEQUENCE_AT));
     }
 
-    /// The codec's id of the batch that begins at the buffer's position.
+    /// Returns the codec id of the batch that starts at the buffer's position.
     public static int codec(ByteBuffer batch) {
         return batch.getShort(batch.position() + ATTRIBUTES_AT) & CODEC_MASK;
     }
@@ -87,24 +86,24 @@ public record BatchHeader(
         return producerId >= 0;
     }
 
-    /// Whether its records count only once their transaction is committed.
+    /// Whether the records take effect only when their transaction commits.
     public boolean isTransactional() {
         return (attributes & TRANSACTIONAL) != 0;
     }
 
-    /// Whether it holds no records of clients but the end of a transaction.
+    /// Whether this is a control batch, which holds a transaction marker instead of client records.
     public boolean isControl() {
         return (attributes & CONTROL) != 0;
     }
 
-    /// The number behind that of a record, or of so many records less one: numbers begin again at 0 behind the highest.
+    /// Adds `delta` to a sequence number. Sequence numbers wrap to 0 after [Integer#MAX_VALUE].
     public static int sequence(int first, int delta) {
         return first > Integer.MAX_VALUE - delta
                 ? delta - (Integer.MAX_VALUE - first) - 1
                 : first + delta;
     }
 
-    /// The number of its last record.
+    /// Returns the sequence number of the last record.
     public int lastSequence() {
         return sequence(sequence, lastOffsetDelta);
     }

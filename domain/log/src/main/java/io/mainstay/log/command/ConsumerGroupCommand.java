@@ -12,14 +12,17 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Records of consumer groups: what the coordinator of a partition of them wants to be remembered, as keys with their newest values.
+/// Stores the key-value records that the group coordinator writes to one partition of
+/// `__consumer_offsets`. The latest value of each key is kept.
 ///
-/// @param partition of the consumer groups, not of a topic
-/// @param base number of the first record; not taken if it is not the next one, because then one before it is missing
-/// @param producerId whose transaction they belong to, or which one ends; -1: none
-/// @param end ends the producer's transaction; without records then
-/// @param deletesPending whether a tombstone also deletes the key from open transactions, as it does
-///     in the coordinator. The command's format level says so; it is not in the bytes.
+/// @param partition the index in `__consumer_offsets`, not the id of a topic partition
+/// @param base the number of the first record. The command is rejected unless this is the table's
+///     next number, because an earlier record would be missing
+/// @param producerId the producer whose transaction the records belong to, or whose transaction
+///     ends; -1 for none
+/// @param end commits or aborts the producer's transaction; such a command has no records
+/// @param deletesPending whether a tombstone also deletes the key from open transactions, as it
+///     does in the coordinator. Derived from the command's format level; it is not encoded.
 public record ConsumerGroupCommand(
         int partition,
         long base,
@@ -29,10 +32,10 @@ public record ConsumerGroupCommand(
         List<Entry> entries,
         boolean deletesPending) {
 
-    /// Since which it is read.
+    /// The format level that introduced this command.
     public static final int LEVEL = 2;
 
-    /// @param value `null`: the key is forgotten
+    /// @param value `null` for a tombstone
     public record Entry(byte[] key, byte @Nullable [] value) {}
 
     /// The format level that a node needs to apply this command.

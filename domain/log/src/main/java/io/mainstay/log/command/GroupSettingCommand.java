@@ -9,12 +9,13 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
-/// Changes settings of a group. In bytes its name, then names and values.
+/// Changes the settings of a consumer group or share group. Encoded as the group name, then keys
+/// and values.
 ///
-/// @param changes `null`: as usual again
+/// @param changes a `null` value restores the default
 public record GroupSettingCommand(String group, Map<String, @Nullable String> changes) {
 
-    /// Since which it is read.
+    /// The format level that introduced this command.
     public static final int LEVEL = FormatLevel.TOOLS;
 
     public ByteBuffer encode() {
@@ -23,7 +24,7 @@ public record GroupSettingCommand(String group, Map<String, @Nullable String> ch
         return out.finish();
     }
 
-    /// Also for snapshots.
+    /// Also used for snapshots.
     public void write(FieldWriter out) {
         out.text(group);
         TopicMetadataCommandCodec.write(changes, out);

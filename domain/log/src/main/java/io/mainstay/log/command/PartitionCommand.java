@@ -2,15 +2,16 @@ package io.mainstay.log.command;
 
 import io.mainstay.common.NumberedEnum;
 
-/// What changes partitions. A partition is named by the id that `meta` gave it, which never comes again.
+/// A command for [PartitionsMachine]. It identifies a partition by the id that `meta` assigned,
+/// which is never reused.
 public sealed interface PartitionCommand {
 
-    /// A batch of records, which gets the next offsets.
+    /// Appends a record batch, which gets the next offsets.
     ///
-    /// @param leaderEpoch term of the leader that took it
-    /// @param end what it says of its producer's transaction
-    /// @param address of the batch among the bodies of the raft group
-    /// @param bytes of the whole batch
+    /// @param leaderEpoch the term of the leader that accepted the batch
+    /// @param end the type of the transaction marker, or `NONE` for a data batch
+    /// @param address the batch's address in the raft group's payload store
+    /// @param bytes the size of the whole batch
     record Append(
             long partition,
             int leaderEpoch,
@@ -22,18 +23,20 @@ public sealed interface PartitionCommand {
 
     /// An [Append] of a producer's batch or of a marker, with the checks of format level 5.
     ///
-    /// @param transaction the number of the batch's transaction, or 0. A partition rejects records
-    ///     and drops markers of a transaction whose marker it has.
+    /// @param transaction the number of the batch's transaction, or 0. Once a partition has stored
+    ///     a transaction's marker, it rejects further records and drops further markers of that
+    ///     transaction.
     record CheckedAppend(Append append, long transaction, SequenceCheck check)
             implements PartitionCommand {}
 
-    /// How the sequence number of a batch is checked.
+    /// The check to apply to a batch's sequence number.
     enum SequenceCheck implements NumberedEnum {
-        /// It must be the next one, and 0 for a producer that the partition does not know.
+        /// The sequence number must be the next one, and 0 for a producer that the partition does
+        /// not know.
         STRICT(0),
-        /// It must be the next one, but an unknown producer may start anywhere.
+        /// The sequence number must be the next one, but an unknown producer may start anywhere.
         ANY_START(1),
-        /// It is not checked: the group coordinator does not number its batches.
+        /// No check, because the group coordinator's batches have no sequence numbers.
         NONE(2);
 
         private final int number;
@@ -48,30 +51,33 @@ public sealed interface PartitionCommand {
         }
     }
 
-    /// The partition exists; nothing happens if it does already.
+    /// Creates the partition. Does nothing if it already exists.
     record Open(long partition) implements PartitionCommand {}
 
-    /// The partition and all its records go.
+    /// Deletes the partition and all its records.
     record Delete(long partition) implements PartitionCommand {}
 
-    /// Records before an offset go.
+    /// Deletes the records before an offset.
     record Truncate(long partition, long from) implements PartitionCommand {}
 
-    /// A batch of the older part of a partition as a pass of compaction leaves it, with the offsets that its records have. Readers see it when the pass is finished.
+    /// Stores a batch that a compaction pass has rewritten. Its records keep their offsets.
+    /// Consumers see it once the pass finishes.
     ///
-    /// @param pass a higher number begins a new pass, and what an unfinished one wrote goes
+    /// @param pass a higher number starts a new pass and discards the output of an unfinished one
     record Rewrite(
             long partition, int pass, long baseOffset, long address, int bytes, BatchHeader header)
             implements PartitionCommand {}
 
-    /// The pass is finished: what it wrote takes the place of all records from `start` to `end`.
+    /// Finishes a compaction pass: its output replaces all records from `start` to `end`.
     ///
-    /// @param start the oldest offset that the pass knew of; nothing happens if older records were cut off meanwhile
-    /// @param batches that it wrote; nothing happens if one is missing
+    /// @param start the log start offset that the pass saw; the command is ignored if the partition
+    ///     was truncated since
+    /// @param batches the number of batches that the pass wrote; the command is ignored if one is
+    ///     missing
     record FinishCompaction(long partition, int pass, long start, long end, int batches)
             implements PartitionCommand {}
 
-    /// What the batch of a command is: most are records.
+    /// The type of a transaction marker; `NONE` for a data batch.
     enum TransactionEnd implements NumberedEnum {
         NONE(0),
         COMMIT(1),

@@ -15,16 +15,16 @@ import io.mainstay.log.command.PartitionCommand.Truncate;
 
 import java.nio.ByteBuffer;
 
-/// Bytes of a [PartitionCommand].
+/// Encodes and decodes a [PartitionCommand].
 ///
 /// ```
 /// kind (1) | partition (8) | append:   leaderEpoch (4) | end (1) | batch
 ///                          | truncate: from (8)
 ///                          | rewrite:  pass (4) | batch
-///                          | compacted: pass (4) | start (8) | end (8) | batches (4)
+///                          | finish compaction: pass (4) | start (8) | end (8) | batches (4)
 ///                          | checked append: leaderEpoch (4) | check << 4 + end (1) | batch
 /// ```
-/// Big-endian. A checked append keeps its transaction number in the batch's base offset, which is
+/// Big-endian. A checked append stores its transaction number in the batch's base offset, which is
 /// overwritten when the batch is read.
 public final class PartitionCommandCodec {
 
@@ -43,10 +43,11 @@ public final class PartitionCommandCodec {
     private static final int END_MASK = 0x0f;
     private static final int HEADER_BYTES = 9;
 
-    /// In front of a batch.
+    /// The bytes that precede the batch in an append.
     public static final int APPEND_BYTES = HEADER_BYTES + 5;
 
-    /// In front of one that is written again: no more, so that what could be appended fits here, too.
+    /// The bytes that precede the batch in a rewrite. No more than in an append, so that any
+    /// appended batch also fits here.
     private static final int REWRITE_BYTES = HEADER_BYTES + Integer.BYTES;
 
     private PartitionCommandCodec() {}
@@ -64,7 +65,7 @@ public final class PartitionCommandCodec {
         return command.flip();
     }
 
-    /// The same, written to a place with room for [#APPEND_BYTES] and the batch.
+    /// Encodes an append into `to`, which must have room for [#APPEND_BYTES] plus the batch.
     public static void append(
             ByteBuffer to, long partition, int leaderEpoch, TransactionEnd end, ByteBuffer batch) {
         to.put(APPEND)
@@ -96,7 +97,7 @@ public final class PartitionCommandCodec {
         return header(TRUNCATE, partition, HEADER_BYTES + Long.BYTES).putLong(from).flip();
     }
 
-    /// @param batch copied, from its position on; its own offset counts
+    /// @param batch copied, from its position on; its base offset is preserved
     public static ByteBuffer rewrite(long partition, int pass, ByteBuffer batch) {
         return header(REWRITE, partition, REWRITE_BYTES + batch.remaining())
                 .putInt(pass)
@@ -118,8 +119,8 @@ public final class PartitionCommandCodec {
         return ByteBuffer.allocate(bytes).put(kind).putLong(partition);
     }
 
-    /// The first bytes of a batch, from which [#append] or [#rewrite] makes the head of a large
-    /// command. The whole batch is that command's body.
+    /// Copies a batch's header, from which [#append] or [#rewrite] builds the header of a large
+    /// command. The whole batch is that command's payload.
     public static ByteBuffer headerOf(ByteBuffer batch) {
         return ByteBuffer.allocate(BatchHeader.BYTES)
                 .put(batch.slice(batch.position(), BatchHeader.BYTES))
@@ -157,7 +158,7 @@ public final class PartitionCommandCodec {
                 small.header());
     }
 
-    /// @param address of the first byte of `in`
+    /// @param address the payload address of the first byte of `in`
     public static PartitionCommand decode(int version, ByteBuffer in, long address) {
         FormatLevel.requireSupported(version);
         ByteBuffer rest = in.duplicate();

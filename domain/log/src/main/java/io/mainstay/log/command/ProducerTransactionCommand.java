@@ -10,10 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Changes the transactions of producers. See [io.mainstay.log.api.ProducerTransactions].
+/// Changes the state of a producer transaction. See [ProducerTransactions].
 ///
 /// [Begin], [Add], [End] and [Ended] are written below format level 5, the others from that level
-/// on. Fields named `spareId` hold a random producer id, for the case that a new one is needed.
+/// on. Fields named `spareId` hold a random producer id, which is used if a new one is needed.
 public sealed interface ProducerTransactionCommand {
 
     /// The format level of the first four commands.
@@ -35,19 +35,21 @@ public sealed interface ProducerTransactionCommand {
 
     record Ended(String name, Producer producer) implements ProducerTransactionCommand {}
 
-    /// Gives a producer instance its epoch, and fences all earlier ones.
+    /// Assigns a producer instance its epoch, and fences all earlier instances.
     ///
-    /// @param expected the instance's id and epoch if it recovers from an error, or [Producer#NONE]
+    /// @param expected the instance's id and epoch if it is recovering from an error, or
+    ///     [Producer#NONE]
     record Initialize(String name, int timeoutMs, Producer expected, long spareId)
             implements ProducerTransactionCommand {}
 
-    /// Adds partitions to the transaction. The first one opens it and gives it its number.
+    /// Adds partitions to the transaction. The first such command opens the transaction and assigns
+    /// its number.
     ///
     /// @param groups partitions of `__consumer_offsets`
     record Enlist(String name, Producer producer, List<Long> partitions, List<Integer> groups)
             implements ProducerTransactionCommand {}
 
-    /// Fixes the outcome of the transaction, at the producer's request.
+    /// Decides to commit or abort the transaction, at the producer's request.
     ///
     /// @param bumpsEpoch whether the producer uses version 2 of the transaction protocol
     record Decide(String name, Producer producer, boolean commit, boolean bumpsEpoch, long spareId)
@@ -56,7 +58,7 @@ public sealed interface ProducerTransactionCommand {
     /// Aborts the transaction if it is still open and has timed out.
     record Expire(String name, long spareId) implements ProducerTransactionCommand {}
 
-    /// All markers of the transaction with that number are stored.
+    /// Records that all markers of the transaction with that number are stored.
     record Complete(String name, long number) implements ProducerTransactionCommand {}
 
     /// The format level that a node needs to read this command.
@@ -67,7 +69,8 @@ public sealed interface ProducerTransactionCommand {
         };
     }
 
-    /// Whether a full disk still accepts it: an open transaction blocks `read_committed` consumers.
+    /// Whether the command is accepted even when the disk is full, because an open transaction
+    /// blocks `read_committed` consumers.
     default boolean endsTransaction() {
         return switch (this) {
             case Begin _, Add _, Initialize _, Enlist _ -> false;

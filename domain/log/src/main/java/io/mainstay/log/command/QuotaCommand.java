@@ -15,10 +15,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Changes quotas. In bytes the number of changes, and of each: user, client id, kind, and the value as the bits of a `double` (0: it goes).
+/// Changes client quotas. Encoded as the number of changes, then for each: user, client id, kind,
+/// and the value as the bits of a `double` (0 removes the quota).
 public record QuotaCommand(List<Change> changes) {
 
-    /// Since which it is read.
+    /// The format level that introduced this command.
     public static final int LEVEL = FormatLevel.CLUSTERS;
 
     private static final int FIELDS = 4;
@@ -34,7 +35,7 @@ public record QuotaCommand(List<Change> changes) {
         return new QuotaCommand(read(new FieldReader(bytes)));
     }
 
-    /// Also for snapshots.
+    /// Also used for snapshots.
     public static void write(List<Change> changes, FieldWriter out) {
         out.number(changes.size());
         for (Change change : changes) {

@@ -13,22 +13,23 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Changes how far a share group is with a partition. In bytes: kind, group, partition, term, then the progress: epoch, start, and of each range first and last offset, fate,
-/// and deliveries.
+/// Changes a share group's progress in a partition. Encoded as kind, group, partition and term,
+/// then the progress: epoch, start offset, and for each range its first and last offset, state and
+/// delivery count.
 ///
-/// @param leaderEpoch term of the leader that writes; a lower one than the last is refused
-/// @param progress of a [Kind#DELETE] of no meaning
+/// @param leaderEpoch the term of the proposing leader; a term below the stored one is rejected
+/// @param progress ignored for [Kind#DELETE]
 public record ShareCommand(Kind kind, ShareGroupPartition key, int leaderEpoch, ShareProgress progress) {
 
-    /// Since which it is read.
+    /// The format level that introduced this command.
     public static final int LEVEL = FormatLevel.CLUSTERS;
 
     private static final int FIELDS = 4;
 
     public enum Kind implements NumberedEnum {
-        /// The group reads the partition from now on, or reads it elsewhere, if the epoch is new.
+        /// Sets the group's start offset in the partition, or resets it if the epoch is new.
         INITIALIZE(0),
-        /// What its members have done, if the epoch is still the same.
+        /// Stores the members' progress, provided that the epoch is unchanged.
         UPDATE(1),
         DELETE(2);
 
@@ -51,7 +52,7 @@ public record ShareCommand(Kind kind, ShareGroupPartition key, int leaderEpoch, 
         return out.finish();
     }
 
-    /// Also for snapshots.
+    /// Also used for snapshots.
     public static void write(
             ShareGroupPartition key, int leaderEpoch, ShareProgress progress, FieldWriter out) {
         out.text(key.group()).number(key.partition()).number(leaderEpoch);
@@ -68,7 +69,7 @@ public record ShareCommand(Kind kind, ShareGroupPartition key, int leaderEpoch, 
         return read(NumberedEnum.of(Kind.class, in.number()), in);
     }
 
-    /// Of a snapshot.
+    /// Reads the fields after the kind. Also used for snapshots.
     public static ShareCommand read(Kind kind, FieldReader in) {
         ShareGroupPartition key = new ShareGroupPartition(in.text(), in.number());
         int leaderEpoch = (int) in.number();

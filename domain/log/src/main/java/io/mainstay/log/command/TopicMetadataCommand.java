@@ -6,16 +6,17 @@ import io.mainstay.log.api.TopicChange;
 import java.util.Map;
 import java.util.UUID;
 
-/// A command for the topics in `meta`.
+/// A command for [TopicsMachine], which holds the topic metadata in `meta`.
 public sealed interface TopicMetadataCommand {
 
     /// A change that a client requested.
     ///
-    /// @param id for a topic that is new: machines draw no random numbers
+    /// @param id the id to give a new topic, because a state machine must not generate random
+    ///     numbers
     record Change(UUID id, TopicChange change) implements TopicMetadataCommand {}
 
-    /// The same below format level 5: a topic that it creates is [legacy][TopicView#legacy], and
-    /// one that it alters stays so.
+    /// A [Change] below format level 5. A topic that it creates is [legacy][TopicView#legacy], and
+    /// a legacy topic that it alters stays legacy.
     record LegacyChange(UUID id, TopicChange change) implements TopicMetadataCommand {}
 
     /// Sets arrival marks; nothing happens if the topic was deleted meanwhile.

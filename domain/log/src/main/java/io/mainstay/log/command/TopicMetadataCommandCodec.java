@@ -23,10 +23,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// Bytes of a [TopicMetadataCommand]: id (two numbers), kind, name, and what the kind has.
+/// Encodes and decodes a [TopicMetadataCommand]: id (two numbers), kind, topic name, then the
+/// fields of that kind.
 public final class TopicMetadataCommandCodec {
 
-    /// Of a [LegacyChange].
+    /// The format level of a [LegacyChange].
     public static final int LEVEL = 2;
 
     private static final int CREATE = 1;
@@ -34,7 +35,7 @@ public final class TopicMetadataCommandCodec {
     private static final int GROW = 3;
     private static final int CONFIGURE = 4;
 
-    /// Added to those kinds for a [Change], which needs format level 5.
+    /// Added to the kinds above to encode a [Change], which needs format level 5.
     private static final int ENFORCED = 4;
 
     private static final int MARK_ARRIVALS = 9;
@@ -64,7 +65,7 @@ public final class TopicMetadataCommandCodec {
                 .number(id.getLeastSignificantBits());
     }
 
-    /// Writes their count, then partition, end offset and time of each.
+    /// Writes the number of marks, then the partition, end offset and time of each.
     public static void writeMarks(Map<Integer, ArrivalMark> marks, FieldWriter out) {
         out.number(marks.size());
         new TreeMap<>(marks)

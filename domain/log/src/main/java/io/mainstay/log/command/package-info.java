@@ -1,4 +1,6 @@
-/// What goes to the raft groups: changes of topics to `meta`, batches of records to the groups that hold their partitions.
+/// Raft commands of this domain and their encodings. Topic changes go to `meta`; record batches go
+/// to the raft groups that host their partitions. Start with [PartitionCommand] and
+/// [TopicMetadataCommand].
 @NullMarked
 package io.mainstay.log.command;
 

@@ -20,21 +20,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Takes records out of batches that nobody needs any more: those that a newer one with the same key replaced, deletions that everybody had time to read,
-/// transactions that were given up, and marks of their ends. What stays keeps its offset. Not thread-safe.
+/// Removes obsolete records from batches: records superseded by a newer one with the same key,
+/// expired tombstones, records of aborted transactions, and transaction markers. Retained records
+/// keep their offsets. Not thread-safe.
 public final class CompactionFilter {
 
     private final KeyOffsetMap offsetMap;
     private final long nowMs;
 
-    /// When a tombstone that this pass sees first may be removed.
+    /// The time at which a tombstone that this pass is the first to see may be removed.
     private final long deleteHorizonMs;
 
-    /// Of each producer: first and last offset of its transactions that were given up.
+    /// The first and last offset of each aborted transaction, by producer id.
     private final Map<Long, TreeMap<Long, Long>> aborted = new HashMap<>();
 
     /// @param nowMs the raft group's time
-    /// @param deleteRetentionMs how long a record without a value stays after a pass has seen it
+    /// @param deleteRetentionMs how long a tombstone is retained after a pass has seen it
     public CompactionFilter(KeyOffsetMap offsetMap, List<AbortedTransactionEntry> aborted, long nowMs, long deleteRetentionMs) {
         this.offsetMap = offsetMap;
         this.nowMs = nowMs;
@@ -46,10 +47,10 @@ public final class CompactionFilter {
         }
     }
 
-    /// Notes the keys of a batch.
+    /// Adds the keys of a batch to the offset map.
     ///
-    /// @param batch with its own offset
-    /// @return false if they may not all fit; nothing is noted then
+    /// @param batch with its base offset filled in
+    /// @return false if the keys might not all fit; none is added then
     public boolean addKeys(ByteBuffer batch) {
         for (RecordBatch records : MemoryRecords.readableRecords(batch.duplicate()).batches()) {
             if (isMarkerOrAborted(records)) {
@@ -71,9 +72,10 @@ public final class CompactionFilter {
         return true;
     }
 
-    /// What is left of a batch, which may be the same bytes; `null`: nothing.
+    /// Returns the batch with only its retained records, which may be the same buffer; `null` if
+    /// none is retained.
     ///
-    /// Records are streamed twice, since a compressed batch may hold more than the heap.
+    /// Records are streamed twice, because a compressed batch may expand beyond the heap size.
     public @Nullable ByteBuffer filter(ByteBuffer bytes) {
         RecordBatch batch = MemoryRecords.readableRecords(bytes.duplicate()).firstBatch();
         if (isMarkerOrAborted(batch)) {

@@ -15,13 +15,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One pass over a partition: notes which keys came since the last one, then writes what is left of everything before. Whoever leads the partition makes it; if
-/// it ends in the middle, nothing has happened for readers.
+/// One compaction pass over a partition. It maps the keys written since the last pass to their
+/// latest offsets, then rewrites all surviving records up to that point. The partition's leader
+/// runs it. An interrupted pass has no effect on consumers.
 public final class CompactionPass {
 
     private static final Logger LOG = LoggerFactory.getLogger(CompactionPass.class);
 
-    /// Read, and written, at a time.
+    /// The bytes read and written per step.
     private static final int STEP_BYTES = 1 << 20;
 
     private final PartitionView view;
@@ -30,10 +31,10 @@ public final class CompactionPass {
     private final int pass;
     private int written;
 
-    /// The partition's raft group.
+    /// Access to the partition's raft group.
     public interface Storage {
 
-        /// Bytes of a batch as they were stored.
+        /// Reads a batch as it was stored.
         ByteBuffer read(BatchLocation location) throws IOException;
 
         /// Writes commands and waits until they are applied.
@@ -41,7 +42,7 @@ public final class CompactionPass {
         /// @return whether all of them took effect
         boolean write(List<ByteBuffer> commands);
 
-        /// As [#write], for one batch above [BatchRules#MAX_SMALL_BYTES].
+        /// Like [#write], for one batch above [BatchRules#MAX_SMALL_BYTES].
         boolean writeLarge(ByteBuffer header, ByteBuffer batch);
 
         /// The largest batch that can be written.
@@ -55,10 +56,11 @@ public final class CompactionPass {
         this.pass = view.compaction().pass() + 1;
     }
 
-    /// May take long, as it reads and writes all of the partition up to there.
+    /// Runs the pass. This may take long, because it reads and rewrites the whole partition up to
+    /// the limit.
     ///
-    /// @param limitOffset records from here on are left alone, as somebody may still want the older
-    ///     ones; a batch begins there
+    /// @param limitOffset a batch boundary. Records from here on are not compacted, because
+    ///     consumers may still need the older values
     /// @return whether anything was compacted
     public boolean run(long limitOffset) throws IOException {
         long from = Math.max(view.start(), view.compaction().end());
@@ -80,7 +82,7 @@ public final class CompactionPass {
                 List.of(PartitionCommandCodec.finishCompaction(view.id(), pass, view.start(), end, written)));
     }
 
-    /// @return as far as their keys fit
+    /// @return the offset up to which all keys fit into the map
     private long buildOffsetMap(long from, long limitOffset) throws IOException {
         long at = from;
         while (at < limitOffset) {
@@ -139,7 +141,8 @@ public final class CompactionPass {
         }
     }
 
-    /// With its offset and leader epoch, which are not known when a batch is stored.
+    /// Reads a batch and fills in its base offset and leader epoch, which are not known when it is
+    /// stored.
     private ByteBuffer readBatch(BatchLocation location) throws IOException {
         ByteBuffer stored = storage.read(location);
         return ByteBuffer.allocate(stored.remaining())

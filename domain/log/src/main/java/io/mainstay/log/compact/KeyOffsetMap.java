@@ -4,16 +4,17 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/// Where the newest record of each key is, for as many keys as fit. A key is known by half of its SHA-256, so it takes 24 bytes whatever its length. Not
-/// thread-safe.
+/// Maps each key to the offset of its latest record, in a fixed amount of memory. A key is
+/// represented by half of its SHA-256 hash, so an entry takes 24 bytes regardless of key length.
+/// Not thread-safe.
 public final class KeyOffsetMap {
 
     private static final int LONGS_PER_SLOT = 3;
 
-    /// Share of the slots that are used at most, in quarters.
+    /// The maximum load factor, in quarters.
     private static final int MAX_LOAD_QUARTERS = 3;
 
-    /// Key twice, then the offset and one, so that 0 is an empty slot.
+    /// Per slot: two longs of key hash, then the offset plus one, so that 0 marks an empty slot.
     private final long[] slots;
 
     private final int capacity;
@@ -21,7 +22,7 @@ public final class KeyOffsetMap {
     private final MessageDigest digest;
     private int count;
 
-    /// @param bytes of heap that it takes; at least a few hundred
+    /// @param bytes the heap to use; the minimum is a few hundred bytes
     public KeyOffsetMap(long bytes) {
         this.capacity = Math.clamp(bytes / (LONGS_PER_SLOT * Long.BYTES), 16, Integer.MAX_VALUE / LONGS_PER_SLOT - 1);
         this.maxKeys = (int) ((long) capacity * MAX_LOAD_QUARTERS / 4);
@@ -33,12 +34,12 @@ public final class KeyOffsetMap {
         }
     }
 
-    /// Keys that may still come.
+    /// Returns the number of keys that can still be added.
     public int remainingCapacity() {
         return maxKeys - count;
     }
 
-    /// Offsets of one key come in their order.
+    /// Offsets for the same key must be added in ascending order.
     public void put(ByteBuffer key, long offset) {
         int at = find(key);
         if (slots[at + 2] == 0) {
@@ -52,7 +53,7 @@ public final class KeyOffsetMap {
         return slots[find(key) + 2] <= offset + 1;
     }
 
-    /// The slot of the key, or the empty one where it would be; its two longs are written there.
+    /// Returns the key's slot. For a new key, returns an empty slot and writes the hash into it.
     private int find(ByteBuffer key) {
         digest.update(key.duplicate());
         ByteBuffer hash = ByteBuffer.wrap(digest.digest());

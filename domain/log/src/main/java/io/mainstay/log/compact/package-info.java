@@ -1,4 +1,5 @@
-/// Compaction of topics: which records of a partition newer ones with the same key have replaced. Looks into batches with the classes of Kafka's clients.
+/// Log compaction: removes the records that a newer record with the same key supersedes. Parses
+/// batches with Kafka's client classes. Start with [CompactionPass].
 @NullMarked
 package io.mainstay.log.compact;
 

@@ -5,7 +5,8 @@ import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// Computes assignments of large groups aside of requests. Ends with its workers.
+/// Computes the assignments of large groups off the request thread. Adapts an [Executor] whose
+/// owner stops it.
 final class AssignmentExecutor extends AbstractExecutorService {
 
     private final Executor workers;

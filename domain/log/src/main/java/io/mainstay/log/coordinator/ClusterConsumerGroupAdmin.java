@@ -18,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/// [ConsumerGroupAdmin] of a whole cluster: each is asked of the node that coordinates it.
+/// A cluster-wide [ConsumerGroupAdmin] that sends each request to the node that coordinates the
+/// group.
 final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
 
     private static final int NO_COORDINATOR = -1;
@@ -28,9 +29,10 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
     private final ToIntFunction<String> coordinator;
     private final Supplier<Set<Integer>> coordinators;
 
-    /// @param local groups that this node coordinates
-    /// @param coordinator of a group by its name, or -1
-    /// @param coordinators the nodes that coordinate groups, with -1 if a partition has no leader
+    /// @param local the groups that this node coordinates
+    /// @param coordinator returns the coordinator of a group name, or -1
+    /// @param coordinators the nodes that coordinate groups, including -1 if a partition has no
+    ///     leader
     ClusterConsumerGroupAdmin(
             PeerRpc rpc,
             LocalConsumerGroupAdmin local,
@@ -59,9 +61,9 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
                 : local.resetOffsets(resetRequest.group(), topic, resetRequest.to(), resetRequest.dryRun());
     }
 
-    /// Ends a transaction in the offsets of consumer groups.
+    /// Commits or aborts the offsets of a transaction on a remote coordinator.
     ///
-    /// @param node that coordinates them, another one than this
+    /// @param node the coordinator, which must not be this node
     CompletableFuture<Boolean> endTransaction(int node, EndTransactionRequest end) {
         return call(node, ConsumerGroupRpcs.END_TRANSACTION, end, false);
     }
@@ -72,7 +74,7 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
         return response;
     }
 
-    /// Whether the group is asked for here.
+    /// Whether this node handles a request for that coordinator itself.
     private boolean isLocal(int node) {
         return node == NO_COORDINATOR || node == rpc.transport().self();
     }

@@ -36,14 +36,15 @@ import java.util.function.IntFunction;
 
 /// Runs Kafka's group coordinator for the partitions of [#TOPIC] that this node leads.
 ///
-/// A group belongs to one partition by its name. The coordinator's records are stored in a table in
-/// that partition's raft group; see [GroupCoordinatorPartition].
+/// A consumer group's name determines its partition. The coordinator's records are stored in a
+/// table in that partition's raft group; see [GroupCoordinatorPartition].
 public final class ConsumerGroupCoordinator implements AutoCloseable {
 
-    /// Whose partitions say where consumer groups lie. It is made with the first group.
+    /// The internal topic whose partitions map consumer groups to raft groups. It is created with
+    /// the first consumer group.
     public static final String TOPIC = "__consumer_offsets";
 
-    /// For ever: a group's name says in which of them it is.
+    /// Must never change, because a group's name is hashed to a partition.
     public static final int PARTITIONS = 16;
 
     private static final Duration TICK = Duration.ofMillis(20);
@@ -63,10 +64,10 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
     private final OffsetRequestHandler offsets;
     private final GroupRequestRouter requests;
 
-    /// `null`: there are no other nodes.
+    /// `null` if there are no other nodes.
     private final @Nullable ClusterConsumerGroupAdmin clusterAdmin;
 
-    /// The topics that the coordinator has been given.
+    /// The topics that were last passed to the coordinator.
     private volatile TopicsView knownTopics = TopicsView.NONE;
 
     private volatile boolean mirrorsToTopic;
@@ -74,14 +75,14 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
 
     /// The raft groups of this node.
     ///
-    /// @param data the data groups with a replica here
-    /// @param machines of each of them, by its id
+    /// @param data the data groups with a local replica
+    /// @param machines the state machine of each data group, by raft group id
     public record Storage(
             RaftGroup meta, List<RaftGroup> data, IntFunction<ConsumerGroupsMachine> machines) {}
 
     /// The coordinator's threads. Each runs its tasks in order, one at a time.
     ///
-    /// @param events serves requests: an offset commit takes microseconds of it
+    /// @param events handles requests; an offset commit takes microseconds on it
     /// @param background loads partitions, and computes the assignments of large groups
     public record Executors(Executor events, Executor background) {}
 
@@ -109,10 +110,10 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         }
     }
 
-    /// Starts to serve. The raft groups are running.
+    /// Starts the coordinator. The raft groups must be running.
     ///
-    /// @param shares what share groups read
-    /// @param rpc to other nodes, `null`: there are none
+    /// @param shares the progress of share groups
+    /// @param rpc calls to other nodes; `null` if there are none
     public ConsumerGroupCoordinator(
             Platform platform,
             Executors executors,
@@ -219,7 +220,7 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         return localOffsets == null || localOffsets.end() == 0;
     }
 
-    /// Told of each new view of the topics, and of the first one. Apply thread.
+    /// Called on the apply thread with the initial view of topics and with each later one.
     public void onTopicsChanged(TopicsView view) {
         TopicImage.Delta delta = TopicImage.Delta.of(knownTopics, new TopicImage(view, ++imageVersion));
         List<GroupCoordinatorShard.DeletedTopic> deletedTopics =
@@ -246,14 +247,14 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         return shard.onTopicsDeleted(deletedTopics);
     }
 
-    /// Told of the settings of a group that differ from the usual ones. Apply thread.
+    /// Called on the apply thread with a group's non-default settings.
     public void onSettingsChanged(String group, Map<String, String> settings) {
         Properties all = new Properties();
         all.putAll(settings);
         coordinator.settings().updateGroupConfig(group, all);
     }
 
-    /// Coordinates the partitions that are led here, and no others. Event thread.
+    /// Loads the partitions that this node leads, and unloads the others. Event thread.
     private void updateLeadership() {
         mirrorsToTopic = transactions.supportsNumberedTransactions();
         TopicView topic = knownTopics.topic(TOPIC);
@@ -270,17 +271,18 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         }
     }
 
-    /// Makes the place of consumer groups if there is none yet.
+    /// Creates [#TOPIC] if it does not exist yet.
     ///
-    /// @return whether there is one now
+    /// @return whether it exists now
     public CompletableFuture<Boolean> ensureTopic() {
         return coordinatorPartitions.ensureTopic();
     }
 
-    /// Lets offsets count that were committed in a transaction, or forgets them: at the node that coordinates those groups.
+    /// Commits or discards the offsets of a transaction, on the node that coordinates the
+    /// partition.
     ///
-    /// @param partition of consumer groups
-    /// @return whether that is on the disk
+    /// @param partition the index in [#TOPIC]
+    /// @return whether the outcome is durable
     CompletableFuture<Boolean> endTransaction(int partition, Producer producer, boolean commit) {
         int leader = coordinatorPartitions.leaderOf(partition);
         return clusterAdmin == null || leader < 0 || leader == topicStore.nodeId()
@@ -288,7 +290,7 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
                 : clusterAdmin.endTransaction(leader, new ConsumerGroupRpcs.EndTransactionRequest(partition, producer, commit));
     }
 
-    /// The node that coordinates a consumer group; -1: nobody does at the moment.
+    /// Returns the id of the node that coordinates a consumer group; -1 if there is currently none.
     public int coordinator(String group) {
         return coordinatorPartitions.leaderOf(partitionOf(group));
     }
@@ -298,7 +300,7 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         return coordinator.service().partitionFor(group);
     }
 
-    /// For the admin API.
+    /// Returns the cluster-wide view of consumer groups for the admin API.
     public ConsumerGroupAdmin admin() {
         return clusterAdmin == null ? localAdmin() : clusterAdmin;
     }
@@ -307,9 +309,10 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         return new LocalConsumerGroupAdmin(service(), offsets, topicStore, this::ensureTopic);
     }
 
-    /// Answers a request of a member or a tool, as a broker of Kafka does; exceptionally with one of its errors.
+    /// Handles a request from a group member or an admin tool, as a Kafka broker does. The result
+    /// may fail with one of Kafka's exceptions.
     ///
-    /// @param version of the answer
+    /// @param version the API version of the response
     public CompletableFuture<? extends ApiMessage> handle(
             AuthorizableRequestContext context, AbstractRequest request, short version) {
         return requests.handle(context, request, version);

@@ -18,17 +18,17 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/// What nodes ask each other about consumer groups, each of the one that coordinates it.
+/// Defines and encodes the RPCs that a node sends to the coordinator of a consumer group.
 final class ConsumerGroupRpcs {
 
     private static final int INITIAL_BUFFER_BYTES = 512;
 
     private ConsumerGroupRpcs() {}
 
-    /// @param topic its name
+    /// @param topic the topic name
     record ResetRequest(String group, String topic, ResetTarget to, boolean dryRun) {}
 
-    /// @param partition of consumer groups
+    /// @param partition the index in `__consumer_offsets`
     record EndTransactionRequest(int partition, Producer producer, boolean commit) {}
 
     static final RpcMethod<Boolean, List<Group>> LIST =
@@ -61,7 +61,7 @@ final class ConsumerGroupRpcs {
                     codec(ConsumerGroupRpcs::write, ConsumerGroupRpcs::readResetRequest),
                     codec(ConsumerGroupRpcs::write, ConsumerGroupRpcs::readResetOutcome));
 
-    /// Answered when that is on the disk, or is not to be.
+    /// The response is sent once the marker is durable or has failed.
     static final RpcMethod<EndTransactionRequest, Boolean> END_TRANSACTION =
             new RpcMethod<>(
                     RpcMethod.Numbers.LOG_END,

@@ -33,22 +33,24 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ExecutorService;
 
-/// Puts Kafka's coordinator together from its parts and ours. Its public builder would start threads of its own, so the constructor behind it is taken.
+/// Assembles Kafka's group coordinator from Kafka's components and ours. Kafka's public builder
+/// would start its own threads, so this class calls the underlying constructor by reflection.
 ///
-/// @param service answers requests
-/// @param runtime runs them, and is told of topics
-/// @param settings of single groups
+/// @param service handles requests
+/// @param runtime executes the requests, and is notified of topic changes
+/// @param settings the per-group settings
 record CoordinatorAssembly(
         GroupCoordinatorService service,
         CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime,
         GroupConfigManager settings) {
 
-    /// How long the first members of a group wait for others, in milliseconds: each that comes later costs all of them a new assignment.
+    /// The time that the first members of a group wait for others to join. Each later member causes
+    /// a rebalance for all.
     private static final int INITIAL_REBALANCE_DELAY_MS = 200;
 
     private static final int MAX_BUFFER_BYTES = 1 << 20;
 
-    /// Our parts.
+    /// The components that Mainstay supplies.
     record Parts(
             Time time,
             Timer timer,
@@ -89,7 +91,8 @@ record CoordinatorAssembly(
                         .withCoordinatorMetrics(metrics)
                         .withSerializer(new GroupCoordinatorRecordSerde())
                         .withCompression(Compression.NONE)
-                        // The raft group gathers what comes while it writes.
+                        // No linger is needed: the raft group batches the writes that arrive while
+                        // it is syncing.
                         .withAppendLingerMs(OptionalInt.of(0))
                         .withExecutorService(parts.background)
                         .withCachedBufferMaxBytesSupplier(() -> MAX_BUFFER_BYTES)
@@ -98,7 +101,8 @@ record CoordinatorAssembly(
                 service(log, config, runtime, metrics, groups, parts), runtime, groups);
     }
 
-    /// The service has a view of its own for offsets of share groups, and takes it in another form only.
+    /// The service keeps its own metadata image for share group offsets, and its public setter
+    /// accepts only another type.
     private static final VarHandle IMAGE = image();
 
     private static VarHandle image() {

@@ -13,7 +13,8 @@ import java.util.concurrent.RejectedExecutionException;
 
 /// Runs the events of Kafka's coordinator, one at a time, on the event thread.
 ///
-/// An event that is enqueued last runs before every task that is given to the thread after it.
+/// An event added with [#enqueueLast] runs before every task that is submitted to the thread after
+/// it.
 final class CoordinatorEventQueue implements CoordinatorEventProcessor {
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorEventQueue.class);

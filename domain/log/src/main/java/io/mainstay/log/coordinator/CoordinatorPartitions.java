@@ -13,17 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Where coordinators keep things that have names: spread over partitions, whose raft groups are those of a topic that Kafka has for the same. The topic is
-/// made with the first name; it has no records itself.
+/// Maps consumer group names or transactional ids to the partitions of an internal topic, and so to
+/// raft groups and coordinator nodes, as Kafka does. The topic is created on first use. The
+/// coordinator's state is stored in state machines, not in the topic.
 ///
-/// @param partitions for ever: a name says in which of them it is
+/// @param partitions must never change, because a name is hashed to a partition
 record CoordinatorPartitions(TopicStore topicStore, String topic, int partitions) {
 
     private static final int NONE = -1;
 
-    /// Makes the topic if there is none yet.
+    /// Creates the topic if it does not exist yet.
     ///
-    /// @return whether there is one now
+    /// @return whether it exists now
     CompletableFuture<Boolean> ensureTopic() {
         if (topicStore.topics().topic(topic) != null) {
             return CompletableFuture.completedFuture(true);
@@ -61,7 +62,7 @@ record CoordinatorPartitions(TopicStore topicStore, String topic, int partitions
                         .collect(Collectors.toSet());
     }
 
-    /// Stable for ever.
+    /// The mapping must never change.
     int partitionOf(String name) {
         return Math.floorMod(name.hashCode(), partitions);
     }

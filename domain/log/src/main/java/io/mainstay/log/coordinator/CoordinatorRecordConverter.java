@@ -33,9 +33,9 @@ final class CoordinatorRecordConverter {
 
     private CoordinatorRecordConverter() {}
 
-    /// The command that stores a batch in the table.
+    /// Builds the command that stores a batch in the table.
     ///
-    /// @param base the number of its first record
+    /// @param base the number of the batch's first record
     static ConsumerGroupCommand command(
             int partition, long base, MemoryRecords records, boolean deletesPending) {
         List<Entry> entries = new ArrayList<>();
@@ -64,7 +64,7 @@ final class CoordinatorRecordConverter {
                 partition, base, producerId, producerEpoch, end, entries, deletesPending);
     }
 
-    /// Gives a new coordinator the records of its table, and returns their size in bytes.
+    /// Replays the table's records into a new coordinator, and returns their size in bytes.
     static long replay(TableContents loaded, CoordinatorPlayback<CoordinatorRecord> playback) {
         GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
         long bytes = 0;
@@ -79,7 +79,7 @@ final class CoordinatorRecordConverter {
                             ByteBuffer.wrap(record.key()),
                             value == null ? null : ByteBuffer.wrap(value)));
         }
-        // A coordinator starts at 0, and rejects an update to the offset that it has.
+        // A coordinator starts at offset 0, and rejects an update to its current offset.
         if (loaded.end() > 0) {
             playback.updateLastWrittenOffset(loaded.end());
             playback.updateLastCommittedOffset(loaded.end());
@@ -100,7 +100,7 @@ final class CoordinatorRecordConverter {
         return byId.values();
     }
 
-    /// The committed records of a table as batches of a topic.
+    /// Converts the committed records of a table to batches for the topic.
     static List<MemoryRecords> batches(TableContents loaded, long timeMs) {
         List<MemoryRecords> batches = new ArrayList<>();
         List<SimpleRecord> batch = new ArrayList<>();

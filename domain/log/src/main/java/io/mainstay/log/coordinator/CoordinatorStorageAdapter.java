@@ -14,8 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Connects the loads and writes of Kafka's coordinator runtime to each
-/// [GroupCoordinatorPartition].
+/// Routes the loads and writes of Kafka's coordinator runtime to each [GroupCoordinatorPartition].
 final class CoordinatorStorageAdapter implements PartitionWriter, CoordinatorLoader<CoordinatorRecord> {
 
     /// A batch becomes one command, which must fit into a proposal.
@@ -63,7 +62,7 @@ final class CoordinatorStorageAdapter implements PartitionWriter, CoordinatorLoa
         return partitions.get(partition.partition()).append(records);
     }
 
-    /// [OffsetRequestHandler] has verified the transaction before the request reaches the runtime.
+    /// [OffsetRequestHandler] verifies the transaction before the request reaches the runtime.
     @Override
     public CompletableFuture<VerificationGuard> maybeStartTransactionVerification(
             TopicPartition partition,

@@ -10,10 +10,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/// What the coordinator wants to do later: members that are silent for too long, offsets that are too old. Thread-safe.
+/// Schedules the group coordinator's delayed tasks, such as session timeouts and offset expiration.
+/// Thread-safe.
 final class CoordinatorTimer implements Timer {
 
-    /// How often [#runDueTasks] is called at least.
+    /// The maximum interval between calls of [#runDueTasks].
     static final int IDLE_POLL_MS = 100;
 
     private final Time time;
@@ -29,7 +30,7 @@ final class CoordinatorTimer implements Timer {
         return time.hiResClockMs();
     }
 
-    /// @param callback lets [#runDueTasks] be called within milliseconds
+    /// @param callback causes [#runDueTasks] to be called within milliseconds
     void setWakeup(Runnable callback) {
         wakeup = callback;
     }
@@ -45,9 +46,9 @@ final class CoordinatorTimer implements Timer {
         }
     }
 
-    /// Runs what is due. They only hand something over, so any thread will do.
+    /// Runs the tasks that are due. They only enqueue events, so any thread may call this.
     ///
-    /// @return whether something is due before long
+    /// @return whether another task is due soon
     boolean runDueTasks() {
         List<TimerTaskEntry> due = new ArrayList<>();
         synchronized (this) {
@@ -66,7 +67,7 @@ final class CoordinatorTimer implements Timer {
         }
     }
 
-    /// Time goes by itself here.
+    /// Does nothing: the clock advances independently of this timer.
     @Override
     public boolean advanceClock(long timeoutMs) {
         return false;

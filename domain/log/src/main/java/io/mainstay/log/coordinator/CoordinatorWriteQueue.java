@@ -21,19 +21,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/// Replicates the batches of one load of a coordinator, in order and without gaps.
+/// Replicates the batches that a coordinator writes between one load and the next, in order and
+/// without gaps.
 ///
 /// One proposal is in flight at a time, and it is valid only in the term of the load. After a
-/// failure nothing more is proposed. So the table holds a prefix of what this coordinator wrote, and
-/// never a batch that was derived from stale memory.
+/// failure nothing more is proposed. So the table holds a prefix of what this coordinator wrote,
+/// and never a batch that was derived from stale memory.
 ///
-/// Each batch is also appended to the partition of `__consumer_offsets`, for lag monitors. The
-/// coordinator never reads that copy.
+/// Each batch is also mirrored to the partition of `__consumer_offsets`, for lag monitors. The
+/// coordinator never reads that mirror.
 ///
 /// Confined to the event thread.
 final class CoordinatorWriteQueue {
 
-    /// In place of the topic's partition: the cluster's format level is below 5.
+    /// Used instead of a partition id while the cluster's format level is below 5.
     static final long NO_MIRROR = -1;
 
     private static final long MAX_QUEUED_BYTES = 16 << 20;
@@ -42,13 +43,13 @@ final class CoordinatorWriteQueue {
         /// All records before `end` are durable.
         void onCommitted(long end);
 
-        /// A batch is lost or may be, so the coordinator's memory is ahead of the table.
+        /// A batch was or may have been lost, so the coordinator's memory is ahead of the table.
         void onFailure(String reason, boolean diskFull);
     }
 
-    /// @param marker whether it ends a transaction, which a full disk still accepts
-    /// @param ackedEnd the end that is acknowledged with it, or -1
-    /// @param tableEnd the end of the table after it, or -1
+    /// @param marker whether it ends a transaction; markers are accepted even when the disk is full
+    /// @param ackedEnd the end offset to acknowledge once this write is applied, or -1
+    /// @param tableEnd the table's end offset after this write, or -1
     private record Write(
             MachineId machine,
             int level,
@@ -73,7 +74,7 @@ final class CoordinatorWriteQueue {
     private CompletableFuture<Void> inFlight = CompletableFuture.completedFuture(null);
 
     /// @param end the number of the table's next record
-    /// @param mirrorPartition the id of the topic's partition, or [#NO_MIRROR]
+    /// @param mirrorPartition the id of the topic partition, or [#NO_MIRROR]
     /// @param afterBackoff runs a task on the event thread after a short delay
     CoordinatorWriteQueue(
             RaftGroup group,
@@ -95,7 +96,7 @@ final class CoordinatorWriteQueue {
         this.listener = listener;
     }
 
-    /// The end of the table as far as this queue has moved it.
+    /// Returns the table's end offset after the last applied write of this queue.
     long stored() {
         return stored;
     }
@@ -125,7 +126,7 @@ final class CoordinatorWriteQueue {
         return written;
     }
 
-    /// Queues batches for the topic alone.
+    /// Queues batches for the mirror partition only.
     void backfill(List<MemoryRecords> batches) {
         batches.forEach(batch -> addMirrorWrite(batch, TransactionEnd.NONE, false, -1));
         proposeNext();
@@ -218,7 +219,8 @@ final class CoordinatorWriteQueue {
         proposeNext();
     }
 
-    /// Drops what is queued. The result completes, on the event thread, when no proposal is in flight.
+    /// Discards the queued writes. The result completes, on the event thread, when no proposal is
+    /// in flight.
     CompletableFuture<Void> close() {
         closed = true;
         queued.clear();

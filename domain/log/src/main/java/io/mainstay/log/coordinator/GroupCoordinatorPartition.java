@@ -33,27 +33,28 @@ import java.util.function.Supplier;
 /// Loads and unloads Kafka's coordinator for one partition of `__consumer_offsets`.
 ///
 /// ```
-/// not led ──elected──▶ loading ──table replayed──▶ active ──write failed──▶ loading
+/// follower ──elected──▶ loading ──table replayed──▶ active ──write failed──▶ loading
 /// ```
-/// Kafka's runtime assumes a log that it alone writes, and that one load ends before the next one
-/// begins. Three rules make that true here:
+/// Kafka's runtime assumes that it is the log's only writer, and that one load ends before the next
+/// one begins. Three rules ensure that:
 ///
 /// - A load reads the table only after the last proposal of the previous load has its outcome.
 /// - Only the latest load completes. The runtime would let any load activate the current
 ///   coordinator, which may still be empty.
-/// - A write is acknowledged by the outcome of its own proposal, never by the table's position.
+/// - A write is acknowledged by the outcome of its own proposal, never by the table's end offset.
 ///
 /// Confined to the event thread, unless a method says otherwise.
 final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupCoordinatorPartition.class);
 
-    /// After a full disk has rejected a write, others fail at once for so long: a reload is costly.
+    /// After a write is rejected for a full disk, further writes fail fast for this long, because a
+    /// reload is expensive.
     private static final long DISK_FULL_BACKOFF_MS = 2_000;
 
-    /// What all partitions share.
+    /// Dependencies shared by all partitions.
     ///
-    /// @param background replays tables: a million records take seconds
+    /// @param background replays tables; a million records take seconds
     /// @param afterBackoff runs a task on the event thread after a short delay
     record Context(
             Executor events,
@@ -62,9 +63,10 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
             Time time,
             Supplier<GroupCoordinator> coordinator) {}
 
-    /// This node leads the partition's raft group.
+    /// This node's leadership of the partition's raft group.
     ///
-    /// @param mirrorPartition the id of the topic's partition, or [CoordinatorWriteQueue#NO_MIRROR]
+    /// @param mirrorPartition the id of the topic partition that mirrors the records, or
+    ///     [CoordinatorWriteQueue#NO_MIRROR]
     record Leadership(RaftGroup group, ConsumerGroupsMachine machine, int term, long mirrorPartition) {}
 
     private final TopicPartition partition;
@@ -80,8 +82,10 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
     private boolean diskFull;
     private long diskFullAtMs;
 
-    /// @param mirrorIsEmpty whether the topic's partition has never had a record; apply thread
-    /// @param onPending gets each producer whose offsets are in an open transaction after a load
+    /// @param mirrorIsEmpty whether the topic partition has never had a record; called on the apply
+    ///     thread
+    /// @param onPending called after a load for each producer that has offsets in an open
+    ///     transaction
     GroupCoordinatorPartition(
             int index, Context context, BooleanSupplier mirrorIsEmpty, Consumer<Producer> onPending) {
         this.onPending = onPending;
@@ -132,7 +136,8 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
         Leadership loadLeadership = leadership;
         if (loadLeadership != null) {
             load = thisLoad;
-            // A group that drops the task is fenced or stopping, and reports its lost leadership.
+            // A raft group that drops the task is fenced or stopping, and will report its lost
+            // leadership.
             var unused =
                     drained.thenRun(
                             () -> loadLeadership.group.execute(() -> read(loadLeadership, thisLoad, playback), () -> {}));
@@ -175,7 +180,7 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
                 });
     }
 
-    @SuppressWarnings("ReferenceEquality") // The future is the identity of its load.
+    @SuppressWarnings("ReferenceEquality") // The future instance identifies its load.
     private void ifLatest(CompletableFuture<LoadSummary> thisLoad, Runnable then) {
         context.events.execute(
                 () -> {

@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Moves what a consumer group has read of a topic, as its own commit would.
+/// Resets a consumer group's offsets for a topic by committing them on the group's behalf.
 record GroupOffsetResetter(OffsetRequestHandler offsets, TopicStore topicStore) {
 
-    /// @param committed offsets of the group by partition
+    /// @param committed the group's current offsets, by partition
     CompletableFuture<ResetOutcome> reset(
             String group, TopicView topic, ResetTarget to, boolean dryRun, Map<Integer, Long> committed) {
         List<CompletableFuture<OffsetChange>> changes = new ArrayList<>();

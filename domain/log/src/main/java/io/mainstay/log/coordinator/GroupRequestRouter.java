@@ -41,12 +41,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Gives each request of consumer groups to the method of Kafka's service that answers it, as Kafka's brokers do.
+/// Routes each consumer group or share group request to the matching method of Kafka's service, as
+/// a Kafka broker does.
 record GroupRequestRouter(GroupCoordinatorService service, OffsetRequestHandler offsets) {
 
     private static final BufferSupplier BUFFERS = BufferSupplier.NO_CACHING;
 
-    /// @param version of the answer
+    /// @param version the API version of the response
     CompletableFuture<? extends ApiMessage> handle(
             AuthorizableRequestContext context, AbstractRequest request, short version) {
         return switch (request.data()) {
@@ -103,7 +104,7 @@ record GroupRequestRouter(GroupCoordinatorService service, OffsetRequestHandler 
         };
     }
 
-    /// Without topics a group is asked for all that it reads.
+    /// A group without a topic list requests the offsets of all its topics.
     private CompletableFuture<DescribeShareGroupOffsetsResponseData> describeShareOffsets(
             AuthorizableRequestContext context, DescribeShareGroupOffsetsRequestData data) {
         List<CompletableFuture<DescribeShareGroupOffsetsResponseGroup>> groups =
@@ -125,7 +126,7 @@ record GroupRequestRouter(GroupCoordinatorService service, OffsetRequestHandler 
                                                         .toList()));
     }
 
-    /// Those whose older versions Kafka's classes translate.
+    /// Handles the requests whose older versions are normalized by Kafka's request classes.
     private CompletableFuture<? extends ApiMessage> handleVersionedRequest(
             AuthorizableRequestContext context, AbstractRequest request, short version) {
         if (request instanceof LeaveGroupRequest leave) {

@@ -30,9 +30,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// [ConsumerGroupAdmin] as Kafka's coordinator knows them.
+/// A [ConsumerGroupAdmin] for the groups that this node coordinates, backed by Kafka's coordinator
+/// service.
 ///
-/// @param ensureTopic makes the place of consumer groups, if there is none yet
+/// @param ensureTopic creates `__consumer_offsets` if it does not exist yet
 record LocalConsumerGroupAdmin(
         GroupCoordinatorService service,
         OffsetRequestHandler offsets,
@@ -43,7 +44,7 @@ record LocalConsumerGroupAdmin(
     private static final Comparator<GroupOffset> BY_PARTITION =
             Comparator.comparing(GroupOffset::topic).thenComparingInt(GroupOffset::partition);
 
-    /// The node itself asks.
+    /// Builds the context of a request that the node itself issues.
     static RequestContext internalContext(ApiKeys key) {
         return new RequestContext(
                 new RequestHeader(key, key.latestVersion(), "mainstay", 0),
@@ -72,7 +73,7 @@ record LocalConsumerGroupAdmin(
                                         .toList());
     }
 
-    /// A partition that is loading fails the list: it would be incomplete.
+    /// Throws if a partition is loading, because the list would be incomplete.
     private static List<ListedGroup> groupsOrThrow(ListGroupsResponseData response) {
         Errors.forCode(response.errorCode()).maybeThrow();
         return response.groups();

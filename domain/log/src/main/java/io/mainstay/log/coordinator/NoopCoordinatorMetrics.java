@@ -5,7 +5,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntimeMetrics;
 
 import java.util.function.Supplier;
 
-/// Kafka's figures of its coordinator are for its own monitoring: nobody reads them here.
+/// Discards the runtime metrics of Kafka's coordinator, which Mainstay does not expose.
 final class NoopCoordinatorMetrics implements CoordinatorRuntimeMetrics {
     @Override
     public void recordPartitionStateChange(CoordinatorState before, CoordinatorState after) {}

@@ -39,7 +39,7 @@ import java.util.function.Supplier;
 /// leaves to its broker. Thread-safe.
 ///
 /// A fetched offset is never older than a commit that was acknowledged before the fetch began.
-/// Offsets of a transaction count only with that transaction.
+/// Transactional offsets take effect only with their own transaction.
 ///
 /// @param events the event thread, which owns `partitions`
 record OffsetRequestHandler(
@@ -70,7 +70,7 @@ record OffsetRequestHandler(
                 .thenApply(response -> unknown.merge(response).build().data());
     }
 
-    /// Errors are in the response.
+    /// Reports errors in the response instead of failing.
     CompletableFuture<OffsetFetchResponseGroup> fetch(
             AuthorizableRequestContext context,
             OffsetFetchRequestGroup group,
@@ -174,7 +174,7 @@ record OffsetRequestHandler(
                 TxnOffsetCommitRequest.getErrorResponse(request, error));
     }
 
-    /// @param outcome [Done] if the transaction moved on during the verification
+    /// @param outcome [Done] if the transaction's state changed during the verification
     private static Errors error(Outcome outcome, int version) {
         if (!(outcome instanceof Rejected rejection)) {
             return Errors.COORDINATOR_NOT_AVAILABLE;
@@ -203,7 +203,7 @@ record OffsetRequestHandler(
     }
 
     /// Aborts a producer's pending offsets unless its transaction includes the partition. Release
-    /// 0.2.0 accepted such offsets, and they would block stable fetches for ever.
+    /// 0.2.0 accepted such offsets, and they would block stable fetches forever.
     CompletableFuture<Boolean> abortIfOrphaned(int index, Producer producer) {
         BooleanSupplier orphaned =
                 () -> {

@@ -4,7 +4,7 @@ import io.mainstay.platform.Clock;
 
 import org.apache.kafka.common.utils.Time;
 
-/// The node's clock for Kafka's classes.
+/// Adapts the node's clock to Kafka's [Time] interface.
 record PlatformTime(Clock clock) implements Time {
 
     @Override

@@ -38,8 +38,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/// What Kafka's coordinator of share groups asks of records, answered from our [ShareProgressStore]
-/// and [TopicStore].
+/// Implements the state and offset lookups of Kafka's share group coordinator on top of
+/// [ShareProgressStore] and [TopicStore].
 record SharePersister(ShareProgressStore store, TopicStore topicStore) implements Persister, PartitionMetadataClient {
 
     private @Nullable ShareGroupPartition key(String group, Uuid topic, int partition) {
@@ -60,8 +60,8 @@ record SharePersister(ShareProgressStore store, TopicStore topicStore) implement
 
     /// Calls `change` for each partition.
     ///
-    /// @param change answers whether it was done
-    /// @param done is told the errors by topic and partition
+    /// @param change returns whether it succeeded
+    /// @param done builds the result from the error codes, by topic and partition
     private <P extends PartitionIdData, R> CompletableFuture<R> forEachPartition(
             GroupTopicPartitionData<P> request,
             java.util.function.BiFunction<ShareGroupPartition, P, CompletableFuture<Boolean>> change,
@@ -96,10 +96,10 @@ record SharePersister(ShareProgressStore store, TopicStore topicStore) implement
                         });
     }
 
-    /// Sets where a group starts in a partition.
+    /// Sets a group's start offset in a partition.
     ///
-    /// The table takes a repeated epoch for a retry and ignores it, but the coordinator resets
-    /// offsets without raising the epoch. An explicit offset therefore gets an epoch of its own.
+    /// The store treats a repeated epoch as a retry and ignores it, but the coordinator resets
+    /// offsets without raising the epoch. An explicit offset therefore gets a new epoch.
     private CompletableFuture<Boolean> initialize(ShareGroupPartition key, int epoch, long startOffset) {
         ShareProgress before = store.progress(key);
         int stored = before == null ? -1 : before.epoch();
@@ -235,10 +235,10 @@ record SharePersister(ShareProgressStore store, TopicStore topicStore) implement
 
     @Override
     public void stop() {
-        // Nothing is open.
+        // Holds no resources.
     }
 
-    /// As far as this node's copies go.
+    /// Reads the local replicas, which may lag.
     @Override
     public Map<TopicPartition, CompletableFuture<OffsetResponse>> listLatestOffsets(
             Set<TopicPartition> partitions) {
@@ -258,6 +258,6 @@ record SharePersister(ShareProgressStore store, TopicStore topicStore) implement
 
     @Override
     public void close() {
-        // Nothing is open.
+        // Holds no resources.
     }
 }

@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/// Topics as Kafka's coordinator wants to see them.
+/// Adapts a [TopicsView] to the metadata image that Kafka's coordinator expects.
 ///
-/// @param version rises from view to view
+/// @param version increases with each view
 record TopicImage(TopicsView topics, long version) implements CoordinatorMetadataImage {
 
     private record Topic(TopicView view) implements TopicMetadata {
@@ -36,14 +36,14 @@ record TopicImage(TopicsView topics, long version) implements CoordinatorMetadat
             return view.partitions();
         }
 
-        /// A new list each time: it is sorted in place.
+        /// Returns a new list each time, because the caller sorts it in place.
         @Override
         public List<String> partitionRacks(int partition) {
             return new ArrayList<>();
         }
     }
 
-    /// What is otherwise in `image` than before.
+    /// The topics that differ between the previous view and `image`.
     record Delta(
             Set<Uuid> createdTopicIds,
             Set<Uuid> changedTopicIds,

@@ -25,8 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 ///
 /// The outcome of a transaction is decided by a command. The coordinator then writes a marker to
 /// each partition, and retries until all are stored. After a failover the new leader resumes each
-/// decided transaction, so a marker may be written twice, and late. Partitions drop such a marker by
-/// its transaction number.
+/// decided transaction, so a marker may be written twice, and late. Partitions drop such a marker
+/// by its transaction number.
 public final class TransactionCoordinator implements ProducerTransactions, AutoCloseable {
 
     /// The topic whose partitions map transactional ids to raft groups.
@@ -40,18 +40,18 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
     private final MarkerWriter markers;
     private final Threads.Handle ticker;
 
-    /// Transactional ids whose markers are being written.
+    /// The transactional ids whose markers are being written.
     private final Map<String, CompletableFuture<Boolean>> completing = new ConcurrentHashMap<>();
 
     /// Writes the marker of a transaction to a partition of a topic.
     public interface MarkerWriter {
-        /// @param transaction its [number][ProducerTransactionView#number], or 0
-        /// @return whether the partition has stored it, or is deleted
+        /// @param transaction the transaction's [number][ProducerTransactionView#number], or 0
+        /// @return whether the partition has stored the marker, or has been deleted
         CompletableFuture<Boolean> write(
                 long partition, long transaction, boolean commit, ByteBuffer marker);
     }
 
-    /// Starts to serve. The raft groups are running.
+    /// Starts the coordinator. The raft groups must be running.
     public TransactionCoordinator(
             Platform platform, TransactionStateStore store, ConsumerGroupCoordinator groupCoordinator, MarkerWriter markers) {
         this.platform = platform;
@@ -96,7 +96,8 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
                                 : new ProducerTransactionCommand.Begin(name, timeoutMs, expected, randomProducerId()))
                 .thenApply(
                         outcome -> {
-                            // The predecessor's transaction need not wait for the next tick.
+                            // Aborts the previous instance's transaction now instead of at the next
+                            // tick.
                             var unused = finish(name);
                             return outcome;
                         });
@@ -139,7 +140,7 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
 
     /// Writes the markers of a decided transaction, and completes it.
     ///
-    /// @return whether no marker is missing now
+    /// @return whether all markers are stored
     private CompletableFuture<Boolean> finish(String name) {
         ProducerTransactionView state = store.local(name);
         if (state == null || !state.state().isEnding()) {
@@ -151,7 +152,7 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
         CompletableFuture<Boolean> completion = new CompletableFuture<>();
         CompletableFuture<Boolean> pending = completing.putIfAbsent(name, completion);
         if (pending != null) {
-            // It may belong to the transaction before this one.
+            // The pending completion may belong to the previous transaction.
             return pending.thenCompose(done -> done ? finish(name) : pending);
         }
         ProducerTransactionCommand complete =

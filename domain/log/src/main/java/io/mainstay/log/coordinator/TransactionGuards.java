@@ -5,12 +5,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Detects that a producer's transaction moved on while a write for it was being verified.
+/// Detects that a producer's transaction changed state while a write for it was being verified.
 ///
 /// Transactional offsets and markers are checked against the transaction's state, which takes a
-/// round trip. Offsets that a marker overtakes meanwhile would count with the next transaction. A
-/// repeated marker that offsets overtake would end the next transaction. Each write therefore holds
-/// a guard during its verification, and a write that goes ahead invalidates the guards it overtakes.
+/// round trip. If a marker overtook offsets meanwhile, they would become part of the next
+/// transaction. If offsets overtook a repeated marker, it would end the next transaction. Each
+/// write therefore holds a guard during its verification, and a write that proceeds invalidates the
+/// guards that it overtakes.
 ///
 /// One per partition of `__consumer_offsets`. Confined to the event thread.
 final class TransactionGuards {
@@ -55,7 +56,8 @@ final class TransactionGuards {
         return true;
     }
 
-    /// The coordinator is reloaded: another one may have written anything meanwhile.
+    /// Called when the coordinator reloads, because another coordinator may have written anything
+    /// meanwhile.
     void invalidateAll() {
         byProducer.clear();
     }

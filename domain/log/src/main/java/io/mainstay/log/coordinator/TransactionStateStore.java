@@ -30,8 +30,9 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 
-/// Reads and changes the replicated state of transactions, whichever node leads it. The transaction
-/// coordinator, the group coordinator and the leaders of partitions all use it. Thread-safe.
+/// Reads and changes the replicated state of producer transactions, whichever node leads its raft
+/// group. Used by the transaction coordinator, the group coordinator and partition leaders.
+/// Thread-safe.
 public final class TransactionStateStore {
 
     private static final int PARTITIONS = ConsumerGroupCoordinator.PARTITIONS;
@@ -102,7 +103,8 @@ public final class TransactionStateStore {
         return coordinatorPartitions;
     }
 
-    /// Whether all nodes know numbered transactions, and with them version 2 of the protocol.
+    /// Whether all nodes support numbered transactions, and therefore version 2 of the transaction
+    /// protocol.
     public boolean supportsNumberedTransactions() {
         return formatLevel.getAsInt() >= FormatLevel.V0_3;
     }
@@ -127,7 +129,7 @@ public final class TransactionStateStore {
         return replica == null ? null : replica.machine.producer(name);
     }
 
-    /// The same by producer id.
+    /// Looks up the local state by producer id.
     @Nullable ProducerTransactionView local(long producerId) {
         for (Replica replica : replicas.values()) {
             ProducerTransactionView view = replica.machine.producer(producerId);
@@ -172,7 +174,8 @@ public final class TransactionStateStore {
         return reply;
     }
 
-    /// The command that adds partitions to a producer's transaction, and opens it if need be.
+    /// Builds the command that adds partitions to a producer's transaction, and opens it if
+    /// necessary.
     ProducerTransactionCommand addPartitionsCommand(
             String name, Producer producer, List<Long> partitions, List<Integer> groups) {
         return supportsNumberedTransactions()
@@ -212,7 +215,7 @@ public final class TransactionStateStore {
                                         : UNAVAILABLE);
     }
 
-    /// Checks a write against one state of its transactional id.
+    /// Checks a write against a snapshot of its transaction's state.
     public static Outcome check(
             @Nullable ProducerTransactionView state,
             Producer producer,
@@ -231,9 +234,10 @@ public final class TransactionStateStore {
         return included ? new Done(producer) : new Rejected(Reason.WRONG_STATE);
     }
 
-    /// Waits until the local replica has all that was decided about a producer before this call.
+    /// Waits until the local replica has applied everything committed for a producer before this
+    /// call.
     ///
-    /// @return false if that cannot be known now
+    /// @return false if that cannot be confirmed now
     public CompletableFuture<Boolean> awaitCaughtUp(long producerId) {
         List<CompletableFuture<Boolean>> reads = new ArrayList<>();
         for (Replica replica : replicas.values()) {

@@ -23,16 +23,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// Takes partitions that do not exist out of offset commits, since Kafka's coordinator would store
-/// them. The remaining topics get their ids, so that an offset never applies to a later topic of the
-/// same name.
+/// Removes nonexistent partitions from offset commits, because Kafka's coordinator would store
+/// them. Sets the ids of the remaining topics, so that an offset never applies to a later topic of
+/// the same name.
 final class UnknownPartitionFilter {
 
     private static final short UNKNOWN = Errors.UNKNOWN_TOPIC_OR_PARTITION.code();
 
     private UnknownPartitionFilter() {}
 
-    /// Changes the request, and returns the response for what was removed.
+    /// Modifies the request, and returns the error response for the removed partitions.
     static OffsetCommitResponseData remove(OffsetCommitRequestData request, TopicsView topics) {
         OffsetCommitResponseData response = new OffsetCommitResponseData();
         List<OffsetCommitRequestTopic> remaining = new ArrayList<>();
@@ -59,7 +59,7 @@ final class UnknownPartitionFilter {
         return response;
     }
 
-    /// The same for the offsets of a transaction.
+    /// Filters a transactional offset commit in the same way.
     static TxnOffsetCommitResponseData remove(
             TxnOffsetCommitRequestData request, TopicsView topics) {
         TxnOffsetCommitResponseData response = new TxnOffsetCommitResponseData();
@@ -87,7 +87,8 @@ final class UnknownPartitionFilter {
         return response;
     }
 
-    /// The same for a deletion of offsets. The result merges the coordinator's response.
+    /// Filters an offset deletion in the same way. Merge the coordinator's response into the
+    /// returned builder.
     static OffsetDeleteResponse.Builder remove(OffsetDeleteRequestData request, TopicsView topics) {
         OffsetDeleteResponse.Builder response = new OffsetDeleteResponse.Builder();
         for (var topic : List.copyOf(request.topics())) {

@@ -1,17 +1,17 @@
-/// Consumer groups, by Kafka's own coordinator: who is a member, who reads which partition, and how
-/// far everybody has read.
+/// Coordinates consumer groups and producer transactions. Kafka's own group coordinator manages
+/// membership, partition assignment and committed offsets.
 ///
-/// The coordinator runs where the raft group is led, beside its state machine. It computes with
-/// what it has in memory and writes records, which are ours to keep: they go through the log into
-/// [io.mainstay.log.state.ConsumerGroupsMachine]. Whoever leads next reads them there and goes on;
-/// members that were just joining join again.
+/// The group coordinator runs on the raft group's leader, next to the state machine. It works from
+/// memory and emits records, which this package replicates through the raft log into
+/// [ConsumerGroupsMachine]. After a failover the new leader loads them from there; members that
+/// were in the middle of joining join again.
 ///
 /// ```
-/// head → ConsumerGroups → Kafka's service → CoordinatorPartition → log → table of the machine
-///                               ↑ what is on the disk now ──────┘
+/// head → ConsumerGroupCoordinator → Kafka's service → GroupCoordinatorPartition → raft log → table
+///                                         ↑ committed offset ──────────────────────────┘
 /// ```
-/// It is an inner part of Kafka, pinned with the raft engine: only this package sees it. Start with
-/// [ConsumerGroupCoordinator].
+/// The group coordinator is an internal Kafka API, pinned to the same version as the raft engine.
+/// Only this package may use it. Start with [ConsumerGroupCoordinator] or [TransactionCoordinator].
 @NullMarked
 package io.mainstay.log.coordinator;
 

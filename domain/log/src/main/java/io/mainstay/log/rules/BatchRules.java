@@ -11,21 +11,23 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// Checks that the bytes of a producer are one batch with a valid header and checksum. The records
-/// inside are checked by `BatchValidator`.
+/// Checks that a producer's bytes are one batch with a valid header and checksum. `BatchValidator`
+/// checks the records inside.
 public final class BatchRules {
 
     /// The largest batch that is stored: room for a record of 32 MiB with its key and headers.
     public static final int MAX_BATCH_BYTES = 33 << 20;
 
-    /// The largest batch that fits one entry of the log; others are large commands.
+    /// The largest batch that fits into one raft log entry; larger ones are stored as large
+    /// commands.
     public static final int MAX_SMALL_BYTES =
             Proposal.MAX_BYTES - Proposal.COMMAND_HEADER_BYTES - PartitionCommandCodec.APPEND_BYTES;
 
-    /// Of one record of a compressed batch: readers on the node hold it in the heap.
+    /// The limit for one record of a compressed batch, because readers on the node hold it in the
+    /// heap.
     public static final int MAX_DECOMPRESSED_RECORD_BYTES = 64 << 20;
 
-    /// Of all records of a compressed batch, which bounds the time to validate it.
+    /// The limit for all records of a compressed batch, which bounds the time to validate it.
     public static final int MAX_DECOMPRESSED_BATCH_BYTES = 256 << 20;
 
     /// The smallest `length` of any record format.
@@ -33,7 +35,8 @@ public final class BatchRules {
 
     private BatchRules() {}
 
-    /// Checks that the bytes are exactly one batch of format 2; `null` if they are.
+    /// Checks that the bytes are exactly one batch of format 2. Returns the rejection, or `null` if
+    /// they are.
     ///
     /// @param batch from its position to its limit
     public static @Nullable Rejected validateFraming(ByteBuffer batch) {
@@ -61,10 +64,11 @@ public final class BatchRules {
                 : null;
     }
 
-    /// Checks everything but the records; `null` if it is valid.
+    /// Checks everything except the records. Returns the rejection, or `null` if the batch is
+    /// valid.
     ///
     /// @param batch from its position to its limit
-    /// @param maxBytes bytes that its topic allows
+    /// @param maxBytes the topic's size limit
     public static @Nullable Rejected validate(ByteBuffer batch, int maxBytes) {
         Rejected framing = validateFraming(batch);
         if (framing != null) {
@@ -107,9 +111,10 @@ public final class BatchRules {
                 : null;
     }
 
-    /// Whether a batch that was stored is what it was, but for its offset and leader epoch, which no checksum covers.
+    /// Whether a stored batch passes its length, format and CRC checks. The CRC does not cover the
+    /// base offset and leader epoch.
     ///
-    /// @param batch from its position to its limit, at least [BatchHeader#BYTES]
+    /// @param batch from its position to its limit, at least [BatchHeader#BYTES] long
     public static boolean isIntact(ByteBuffer batch) {
         int at = batch.position();
         return batch.getInt(at + BatchHeader.LENGTH_AT)
@@ -118,7 +123,7 @@ public final class BatchRules {
                 && batch.getInt(at + BatchHeader.CRC_AT) == crc(batch);
     }
 
-    /// Of everything behind the place of the checksum.
+    /// Computes the CRC32C of everything after the CRC field.
     public static int crc(ByteBuffer batch) {
         CRC32C crc = new CRC32C();
         ByteBuffer rest = batch.duplicate();
@@ -126,7 +131,8 @@ public final class BatchRules {
         return (int) crc.getValue();
     }
 
-    /// Gives the batch the time at which it came, in the place of its producer's.
+    /// Replaces the producer's timestamp with the arrival time (LogAppendTime), and updates the
+    /// CRC.
     public static void setLogAppendTime(ByteBuffer batch, long timeMs) {
         int at = batch.position();
         batch.putShort(

@@ -8,12 +8,12 @@ import io.mainstay.log.view.PartitionView;
 
 /// Decides which records of a partition have expired.
 ///
-/// A batch's age counts from its highest timestamp, or from its partition's [ArrivalMark] if that
-/// is earlier. So a future timestamp delays retention by a bounded time, and never shortens it below
-/// `retention.ms` after arrival. The methods may read the index from the disk.
+/// A batch's age is measured from its max timestamp, or from its partition's [ArrivalMark] if that
+/// is earlier. So a future timestamp delays deletion by a bounded time, and a mark never expires a
+/// record earlier than `retention.ms` after its arrival. The methods may read the index from disk.
 public final class RetentionRules {
 
-    /// Timestamps less far ahead come from clock skew, and are not worth a mark.
+    /// Timestamps less than this far in the future are treated as clock skew and get no mark.
     static final long CLOCK_SKEW_MS = 10_000;
 
     private RetentionRules() {}
@@ -32,12 +32,13 @@ public final class RetentionRules {
             BatchLocation oldestUnexpired = view.firstBatchSince(cutoffMs, start);
             start = oldestUnexpired == null ? view.end() : Math.max(start, oldestUnexpired.baseOffset());
         }
-        // What belongs to an open transaction is still to be read.
+        // Records of an open transaction must be retained, because consumers have yet to read them.
         return Math.min(start, view.stableEnd());
     }
 
-    /// Whether the partition has a future timestamp and its present mark is used up. A mark that
-    /// still covers records is never replaced, or their age would start again.
+    /// Whether the partition has a future timestamp and its current mark no longer covers any
+    /// record. A mark that still covers records is never replaced, because that would reset their
+    /// age.
     public static boolean needsMark(TopicView topic, PartitionView view, long nowMs) {
         if (!expiresByAge(topic) && !topic.isCompacted()) {
             return false;

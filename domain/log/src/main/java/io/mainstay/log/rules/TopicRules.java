@@ -17,16 +17,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Validates changes of topics before they are proposed.
+/// Validates topic changes before they are proposed.
 public final class TopicRules {
 
-    /// Characters: file names of Kafka's brokers had room for as many.
+    /// Kafka's limit in characters, which derives from the file names on its brokers.
     private static final int MAX_NAME_LENGTH = 249;
 
-    /// Of one topic.
+    /// The limit per topic.
     public static final int MAX_PARTITIONS = 10_000;
 
-    /// Settings with an effect that a node of release 0.2.0 would ignore, and that it rejected.
+    /// Settings whose effect a node of release 0.2.0 would ignore, and which that release rejected.
     private static final Set<TopicSetting> UNKNOWN_TO_LEGACY_NODES =
             Set.of(
                     TopicSetting.MAX_DECOMPRESSED_MESSAGE_BYTES,
@@ -36,9 +36,9 @@ public final class TopicRules {
 
     private TopicRules() {}
 
-    /// Returns what is wrong with a change; `null` if nothing is.
+    /// Returns the rejection for a change, or `null` if it is valid.
     ///
-    /// @param current the topic of that name, if there is one
+    /// @param current the existing topic of that name, if any
     /// @param legacy whether the cluster may still have nodes of release 0.2.0
     public static @Nullable Rejected validate(
             TopicChange change, @Nullable TopicView current, boolean legacy) {
@@ -83,7 +83,7 @@ public final class TopicRules {
         return Check.present(TopicSettingParser.canonical(setting, value), "Invalid topic setting value after validation");
     }
 
-    /// Kafka's rule.
+    /// Applies Kafka's rule for topic names.
     public static @Nullable Rejected validateName(String name) {
         boolean valid =
                 !name.isEmpty()
@@ -121,7 +121,7 @@ public final class TopicRules {
                                 .formatted(MAX_PARTITIONS, partitions));
     }
 
-    /// As in Kafka, removing an unknown key is no error.
+    /// As in Kafka, removing an unknown key is not an error.
     private static @Nullable Rejected validateSettings(
             Map<String, ? extends @Nullable String> changes,
             Map<String, String> current,

@@ -1,4 +1,5 @@
-/// What a name, a setting and a batch must be like before anything is proposed.
+/// Validates topic names, settings and batches before they are proposed, and decides which records
+/// have expired. Start with [TopicRules] and [BatchRules].
 @NullMarked
 package io.mainstay.log.rules;
 

@@ -14,14 +14,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Records of transactions that were given up, among those that were read.
+/// Finds the records of aborted transactions in a read result.
 public final class AbortedRecords {
 
     private AbortedRecords() {}
 
-    /// Finds them as Kafka's consumers do, in the order of offsets.
+    /// Returns their offset ranges in ascending order, using the algorithm of Kafka's consumer.
     ///
-    /// @param aborted transactions that were given up and have records here
+    /// @param aborted the aborted transactions that have records in `records`
     public static List<AbortedRange> find(StoredRecords records, List<AbortedTransaction> aborted) {
         List<AbortedRange> found = new ArrayList<>();
         if (aborted.isEmpty()) {

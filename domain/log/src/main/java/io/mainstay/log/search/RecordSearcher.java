@@ -22,7 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/// One [RecordSearch]: reads on, piece by piece, until it has enough or has looked at enough. One piece at a time.
+/// Executes one [RecordSearch]. Reads the partition in chunks, one at a time, until it has enough
+/// matches or reaches its scan limit.
 public final class RecordSearcher {
 
     private static final int READ_BYTES = 1 << 20;
@@ -37,15 +38,16 @@ public final class RecordSearcher {
     private long next;
     private int reads;
 
-    /// The partition that is searched, on any node with a copy of it.
+    /// The partition to search, on any node with a replica.
     public interface Source {
         void read(long offset, int maxBytes, Consumer<ReadOutcome> done);
 
-        /// The offset of the first record that is not older, or else the end of the partition.
+        /// Returns the offset of the first record at or after that time, or else the log end
+        /// offset.
         CompletableFuture<Long> offsetSince(long timeMs);
     }
 
-    /// @param workers unfold records, which may take a while
+    /// @param workers decompress and parse records, which may be slow
     public RecordSearcher(Source source, RecordSearch request, Executor workers) {
         this.source = source;
         this.request = request;
@@ -53,7 +55,7 @@ public final class RecordSearcher {
         this.next = request.offset();
     }
 
-    /// Once.
+    /// Starts the search. Call it only once.
     public CompletableFuture<Result> start() {
         if (request.sinceMs() < 0) {
             readNext();
@@ -118,7 +120,7 @@ public final class RecordSearcher {
         result.complete(new Result(found, next, error));
     }
 
-    /// @return whether there are as many as were asked for
+    /// @return whether the requested number of records is reached
     private boolean collect(MemoryRecords records) {
         for (RecordBatch batch : records.batches()) {
             if (!batch.isControlBatch()) {

@@ -22,10 +22,10 @@ import java.util.function.Supplier;
 /// One search of a partition for the first record at or after a time, or with the highest
 /// timestamp.
 ///
-/// The index only names candidates. A batch may turn out to have no matching record: its newest
-/// records were deleted, or it was stored without a maximum timestamp and is indexed by its arrival.
-/// The search then continues with the next candidate. Each batch is one task of the executor, so
-/// other work is not blocked.
+/// The index only yields candidate batches. A candidate may have no matching record: its newest
+/// records were deleted, or it was stored without a max timestamp and is indexed by its arrival
+/// time. The search then continues with the next candidate. Each batch is a separate executor task,
+/// so other work is not blocked.
 public final class TimestampSearch {
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -37,7 +37,7 @@ public final class TimestampSearch {
     private final long startNanos;
     private final CompletableFuture<Optional<TimedOffset>> result = new CompletableFuture<>();
 
-    /// Records match from this timestamp and this offset on.
+    /// The lower bounds for a matching record's timestamp and offset.
     private long minTimestamp;
 
     private long minOffset;
@@ -47,7 +47,7 @@ public final class TimestampSearch {
 
     private @Nullable TimedOffset best;
 
-    /// @param views the present state of the partition; `null` if it is gone
+    /// @param views supplies the partition's current state, or `null` if it was deleted
     /// @param worker may block
     public TimestampSearch(
             Supplier<@Nullable PartitionView> views, PayloadStore payloads, Executor worker, Clock clock) {
@@ -134,7 +134,8 @@ public final class TimestampSearch {
             }
             return false;
         } catch (IOException | RuntimeException e) {
-            // Releases up to 0.2.0 stored unreadable batches. Its first offset skips no record.
+            // Releases up to 0.2.0 stored unreadable batches. Returning the batch's first offset
+            // skips no record.
             return offer(view, Math.max(view.start(), location.baseOffset()), location.maxTimestampMs());
         }
     }

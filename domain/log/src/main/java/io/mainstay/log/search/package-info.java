@@ -1,4 +1,5 @@
-/// What people look for in topics. Looks into batches with the classes of Kafka's clients.
+/// Searches partitions by key, offset or timestamp, and finds aborted records. Parses batches with
+/// Kafka's client classes. Start with [RecordSearcher] and [TimestampSearch].
 @NullMarked
 package io.mainstay.log.search;
 

@@ -13,7 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// [AclStore] over `meta`.
+/// Implements [AclStore] on the `meta` raft group.
 final class AclService implements AclStore {
 
     private static final long MAX_PENDING_BYTES = 4L << 20;

@@ -25,10 +25,10 @@ import java.util.function.Consumer;
 
 /// Validates batches without running a codec on the caller's thread, which is an event loop.
 ///
-/// An uncompressed batch is validated at once. One that needs a codec is copied and queued for a
-/// worker. Results for a partition keep the order of submission, so an uncompressed batch queues
-/// too while others of its partition do. Partitions take turns batch by batch, and one partition
-/// occupies one worker at most. Thread-safe.
+/// An uncompressed batch is validated immediately. One that needs a codec is copied and queued for
+/// a worker. Results for a partition keep the order of submission, so an uncompressed batch is also
+/// queued while its partition has queued batches. Partitions are served round-robin, batch by
+/// batch, and one partition occupies at most one worker. Thread-safe.
 final class BatchValidationQueue {
 
     private static final Logger LOG = LoggerFactory.getLogger(BatchValidationQueue.class);
@@ -40,7 +40,7 @@ final class BatchValidationQueue {
     /// Tasks by partition; the first one is running or scheduled. Modified under its own lock.
     private final Map<Long, Deque<Task>> queues = new ConcurrentHashMap<>();
 
-    /// Bytes by which recompressed batches that are not stored yet have grown. Guarded by `paused`.
+    /// The growth in bytes of recompressed batches that are not stored yet. Guarded by `paused`.
     private long expandedBytes;
 
     /// Tasks that wait until `expandedBytes` has fallen. Guarded by itself.
@@ -48,7 +48,7 @@ final class BatchValidationQueue {
 
     private record Task(ByteBuffer batch, BatchPolicy policy, long nowMs, Consumer<Result> done) {}
 
-    /// @param maxQueuedBytes further batches are rejected while so many bytes are queued
+    /// @param maxQueuedBytes further batches are rejected while this many bytes are queued
     BatchValidationQueue(Executor workers, long maxQueuedBytes) {
         this.workers = workers;
         this.maxQueuedBytes = maxQueuedBytes;
@@ -87,7 +87,8 @@ final class BatchValidationQueue {
         }
     }
 
-    /// Callers bound their large batches. One of them must not fill the queue for all small ones.
+    /// Large batches are not counted: callers already limit them, and one of them must not fill the
+    /// queue for all small ones.
     private static int countedBytes(ByteBuffer batch) {
         return batch.remaining() > 2 * BatchRules.MAX_SMALL_BYTES ? 0 : batch.remaining();
     }
@@ -97,8 +98,8 @@ final class BatchValidationQueue {
         workers.execute(() -> run(partition, queue, task));
     }
 
-    /// Counts the growth of a recompressed batch, for which its producer has reserved no memory.
-    /// Validation pauses while there is too much of it.
+    /// Accounts for the growth of a recompressed batch, for which its producer has reserved no
+    /// memory. Validation pauses while the total growth is at its limit.
     ///
     /// @param bytes negative once the batch is stored or rejected
     void onExpanded(int bytes) {
@@ -124,7 +125,7 @@ final class BatchValidationQueue {
             task.done().accept(validate(task));
         } finally {
             queuedBytes.addAndGet(-bytes);
-            // Only now, or a later batch could be validated at once and overtake this one.
+            // Dequeue only now, or a later batch could be validated inline and overtake this one.
             synchronized (queues) {
                 queue.removeFirst();
                 if (queue.isEmpty()) {

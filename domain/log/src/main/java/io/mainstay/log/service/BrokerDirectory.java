@@ -12,12 +12,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// Where clients find the other nodes: as each told the cluster when it started.
+/// Looks up the client endpoints that the other nodes registered with the cluster at startup.
 ///
-/// @param cluster there since the raft groups are served
+/// @param cluster present once the raft groups are running
 record BrokerDirectory(Supplier<Optional<ClusterManager>> cluster, int self) {
 
-    /// See [io.mainstay.log.api.TopicStore#remoteEndpoints].
+    /// See [TopicStore#remoteEndpoints].
     SortedMap<Integer, String> remoteEndpoints(String head) {
         Optional<ClusterManager> joined = cluster.get();
         if (joined.isEmpty()) {
@@ -37,7 +37,7 @@ record BrokerDirectory(Supplier<Optional<ClusterManager>> cluster, int self) {
         return found;
     }
 
-    /// Ids of all nodes, including this one.
+    /// Returns the ids of all nodes, including this one.
     SortedSet<Integer> nodeIds() {
         SortedSet<Integer> all = new TreeSet<>(Set.of(self));
         cluster.get().ifPresent(joined -> all.addAll(joined.members().byNode().keySet()));
@@ -48,7 +48,8 @@ record BrokerDirectory(Supplier<Optional<ClusterManager>> cluster, int self) {
         return node == self || cluster.get().map(joined -> joined.isReachable(node)).orElse(false);
     }
 
-    /// A head that listens on all addresses is reached where the other nodes reach its own.
+    /// A listener that is bound to the wildcard address is advertised with the host of the node's
+    /// peer address.
     private static String advertisedAddress(String url, ClusterMember member) {
         String address = url.substring(url.indexOf("://") + "://".length());
         String host = hostOf(address);
@@ -56,7 +57,7 @@ record BrokerDirectory(Supplier<Optional<ClusterManager>> cluster, int self) {
         return isWildcard ? hostOf(member.address()) + address.substring(host.length()) : address;
     }
 
-    /// Of IPv6, in brackets: nothing but zeros.
+    /// Matches a bracketed IPv6 address of only zeros.
     private static boolean isIpv6Wildcard(String host) {
         return host.matches("\\[[0:]+]");
     }

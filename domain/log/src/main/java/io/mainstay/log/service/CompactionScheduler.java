@@ -27,16 +27,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// Compacts the partitions that are led here, one after the other, when a topic's settings say that it is worth it. They mean what they mean in Kafka, where
-/// whole files are looked at; here only the newest batch of a partition is never touched.
+/// Compacts the partitions that this node leads, one at a time, when their topic's settings make
+/// them due. The settings mean the same as in Kafka. Kafka compacts whole segments; here only a
+/// partition's newest batch is exempt.
 final class CompactionScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(CompactionScheduler.class);
 
-    /// So many new bytes are worth a pass whatever `segment.bytes` says.
+    /// Caps `segment.bytes`: this many dirty bytes always make a partition a candidate.
     private static final long MAX_DIRTY_THRESHOLD_BYTES = 16L << 20;
 
-    /// For keys: a thirty-second of the heap, 350,000 of them for each 256 MiB.
+    /// The memory for the offset map: 1/32 of the heap, or 350,000 keys per 256 MiB of heap.
     private static final long OFFSET_MAP_BYTES = Math.max(1L << 20, Runtime.getRuntime().maxMemory() / 32);
 
     private static final long WRITE_TIMEOUT_SECONDS = 30;
@@ -50,7 +51,7 @@ final class CompactionScheduler {
         this.topics = topics;
     }
 
-    /// On a thread of its own: a pass reads and writes a whole partition.
+    /// Runs on a dedicated thread, because a pass reads and rewrites a whole partition.
     void run() {
         for (TopicView topic : topics.get().all()) {
             if (topic.isCompacted()) {
@@ -61,7 +62,7 @@ final class CompactionScheduler {
         }
     }
 
-    /// Ends after the present step.
+    /// Stops after the current step.
     void stop() {
         stopping = true;
     }
@@ -96,7 +97,7 @@ final class CompactionScheduler {
         }
     }
 
-    /// What is newer stays as it is.
+    /// Returns the offset from which records must not be compacted yet.
     private static long limitOffset(TopicView topic, PartitionView view, long nowMs) {
         BatchLocation last = view.lastBatch();
         if (last == null) {
@@ -163,7 +164,7 @@ final class CompactionScheduler {
             return await(result);
         }
 
-        /// Above what producers may write, since a batch can grow when it is compressed again.
+        /// Higher than the limit for producers, because a batch can grow when it is recompressed.
         @Override
         public int maxBatchBytes() {
             return group.group().acceptsLargeCommands()

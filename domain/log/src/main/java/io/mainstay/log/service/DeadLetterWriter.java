@@ -29,12 +29,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// Brings records that no member of a share group gets any more to the topic that the group has for them. What cannot be written stays where it is, to be tried again; the log says why. Thread-safe.
+/// Writes a share group's undeliverable records to its dead letter topic. Records that cannot be
+/// written stay pending and are retried, and the reason is logged. Thread-safe.
 final class DeadLetterWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
 
-    /// Between two complaints about one group.
+    /// The minimum time between two warnings about the same group.
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final TopicStore topicStore;
@@ -43,7 +44,7 @@ final class DeadLetterWriter {
     private final Executor workers;
     private final Map<String, Long> lastWarningNanos = new ConcurrentHashMap<>();
 
-    /// @param workers unfold records, which may take a while
+    /// @param workers decompress and parse records, which may be slow
     DeadLetterWriter(TopicStore topicStore, GroupSettingStore settings, Clock clock, Executor workers) {
         this.topicStore = topicStore;
         this.settings = settings;
@@ -51,14 +52,14 @@ final class DeadLetterWriter {
         this.workers = workers;
     }
 
-    /// Whether the group has a topic for them.
+    /// Whether the group has a dead letter topic.
     boolean isEnabled(String group) {
         return !settings.value(group, GroupSetting.DEAD_LETTER_TOPIC).isEmpty();
     }
 
     /// @param from the topic of the partition in `key`
-    /// @param dead at least one, in the order of their offsets
-    /// @return how many of the first ones need nothing more
+    /// @param dead at least one record, in offset order
+    /// @return the number of leading records that need no further handling
     CompletableFuture<Integer> write(ShareGroupPartition key, TopicView from, List<DeadRecord> dead) {
         String group = key.group();
         if (!isEnabled(group)) {
@@ -81,7 +82,7 @@ final class DeadLetterWriter {
         }
         CompletableFuture<ReadOutcome> read = new CompletableFuture<>();
         topicStore.read(
-                // The batch with the first one.
+                // Reads only the batch that contains the first record.
                 new TopicStore.ReadRequest(from, origin.partition(), dead.getFirst().offset(), 1, false),
                 read::complete);
         return read.thenComposeAsync(outcome -> appendWithRecords(origin, to, dead, outcome), workers);
@@ -93,7 +94,7 @@ final class DeadLetterWriter {
             case ReadOutcome.Found(var _, StoredRecords records, var _) ->
                     append(origin, to, dead, records);
             case ReadOutcome.NotLeader _ -> CompletableFuture.completedFuture(0);
-            // That there was a record is still worth a word.
+            // The original is unreadable, but a dead letter with its location is still useful.
             case ReadOutcome.OutOfRange _, ReadOutcome.NoPartition _, ReadOutcome.Corrupt _ ->
                     append(origin, to, dead, StoredRecords.NONE);
         };

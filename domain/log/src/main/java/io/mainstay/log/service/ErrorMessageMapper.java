@@ -3,7 +3,8 @@ package io.mainstay.log.service;
 import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.ProposalOutcome;
 
-/// Of machines whose reply is a sentence that says why nothing was done.
+/// Maps a rejected or unknown proposal to its error message, for state machines whose reply is such
+/// a message.
 final class ErrorMessageMapper implements FailureReplyFactory<String> {
 
     @Override

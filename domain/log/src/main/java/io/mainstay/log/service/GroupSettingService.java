@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/// [GroupSettingStore] over `meta`.
+/// Implements [GroupSettingStore] on the `meta` raft group.
 final class GroupSettingService implements GroupSettingStore {
 
     private static final long MAX_PENDING_BYTES = 4L << 20;

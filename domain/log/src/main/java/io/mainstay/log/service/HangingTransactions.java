@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// [PartitionProducers] over the partitions that this node leads.
+/// Implements [PartitionProducers] for the partitions that this node leads.
 record HangingTransactions(TopicStoreService topicStore, TransactionStateStore transactions, Clock clock)
         implements PartitionProducers {
 
@@ -25,7 +25,7 @@ record HangingTransactions(TopicStoreService topicStore, TransactionStateStore t
             done.accept(null);
             return;
         }
-        // What a partition knows of them belongs to the thread that applies.
+        // A partition's producer state is confined to the apply thread.
         group.group()
                 .execute(
                         () -> done.accept(group.machine().producers(topic.partitionId(partition))),
@@ -34,7 +34,7 @@ record HangingTransactions(TopicStoreService topicStore, TransactionStateStore t
 
     @Override
     public CompletableFuture<AbortResult> abortHanging(TopicView topic, int partition, Producer producer) {
-        // This node may lag in the raft group of the transaction.
+        // The local replica of the transaction's raft group may lag.
         return transactions
                 .awaitCaughtUp(producer.id())
                 .thenCompose(

@@ -15,13 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// One batch that is stored as a large command. It is read chunk by chunk as the socket takes it,
-/// so a response holds no memory however slow its consumer is.
+/// One batch that is stored as a large command. It is read chunk by chunk as the socket accepts
+/// data, so a response holds no memory however slow its consumer is.
 ///
-/// A reader thread first verifies the whole batch against its checksum, which also brings it into
-/// the page cache, and notes a checksum for each chunk. A chunk that no longer matches when it is
+/// A reader thread first verifies the whole batch against its checksum, which also loads it into
+/// the page cache, and records a checksum for each chunk. A chunk that no longer matches when it is
 /// sent (it was deleted meanwhile) throws [UncheckedIOException]. The response is then incomplete
-/// and its connection must be closed: not every client verifies checksums.
+/// and its connection must be closed, because not every client verifies checksums.
 final class LargeBatch implements StoredRecords {
 
     private final BatchLocation location;
@@ -50,8 +50,8 @@ final class LargeBatch implements StoredRecords {
         return batch;
     }
 
-    /// @param repairing also reads each chunk through the journal's checksum, or from another
-    ///     replica, and keeps those in the heap that are corrupt on this disk
+    /// @param repairing whether to also read each chunk with the journal's checksum, or from
+    ///     another replica, and keep the chunks that are corrupt on this disk in the heap
     private boolean verify(ByteBuffer scratch, boolean repairing) throws IOException {
         pieces.clear();
         CRC32C whole = new CRC32C();
@@ -122,7 +122,7 @@ final class LargeBatch implements StoredRecords {
         private final PayloadStore.Chunk chunk;
         private final int crc;
 
-        /// Its bytes, if they cannot be copied from the disk.
+        /// The chunk's bytes, if they cannot be copied from disk.
         private final @Nullable ByteBuffer held;
 
         ChunkPiece(PayloadStore.Chunk chunk, int crc, @Nullable ByteBuffer held) {

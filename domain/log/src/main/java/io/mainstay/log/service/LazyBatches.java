@@ -15,16 +15,18 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Batches that are read when they are sent, from what the operating system has in memory: an answer takes no memory, and its bytes are still in the processor's cache when the
-/// socket takes them.
+/// Batches that are read from the page cache only when they are sent. A response therefore holds no
+/// memory, and its bytes are still in the CPU cache when the socket takes them.
 ///
-/// Each is judged by its own checksum. The size of the answer is told by then, so in place of one that fails, and of all behind it, goes the beginning of a batch that is longer:
-/// clients pass over that, and ask for it again. Then it is the first one, which is read at once, if need be by the journal's checksum or from another node.
+/// Each batch is verified against its own CRC. The response size is already fixed by then, so a
+/// batch that fails, and all after it, are replaced by the start of an oversized batch. Clients
+/// discard such a partial batch and fetch it again. It is then the first batch of a response, which
+/// is read eagerly, if necessary with the journal's checksum or from another node.
 ///
-/// One thread at a time.
+/// Used by one thread at a time.
 final class LazyBatches implements StoredRecords {
 
-    /// To ask whether a smaller one is in memory costs as much as to read it.
+    /// For a smaller batch, checking whether it is in the page cache costs as much as reading it.
     private static final int MIN_LAZY_BYTES = 4 << 10;
 
     private static final byte[] ZEROS = new byte[MIN_LAZY_BYTES];
@@ -39,10 +41,10 @@ final class LazyBatches implements StoredRecords {
         this.partition = partition;
     }
 
-    /// Has the operating system read what it does not have in memory. May block.
+    /// Loads the batches that are not in the page cache into it. May block.
     ///
-    /// @param scratch has room for any batch; it holds anything afterwards
-    /// @throws IOException if one that is read at once cannot be
+    /// @param scratch has room for any batch; its content is undefined afterwards
+    /// @throws IOException if an eagerly read batch cannot be read
     static LazyBatches read(
             PartitionView partition, List<BatchLocation> locations, PayloadStore payloads, ByteBuffer scratch)
             throws IOException {
@@ -97,7 +99,7 @@ final class LazyBatches implements StoredRecords {
         return List.of(all.flip());
     }
 
-    /// One that is on the disk, or was read.
+    /// A batch that is either still on disk or already read.
     private final class Batch implements Piece {
         private final BatchLocation location;
         private final @Nullable UncheckedRange stored;
@@ -135,7 +137,7 @@ final class LazyBatches implements StoredRecords {
         }
     }
 
-    /// It holds what was read for somebody else, perhaps.
+    /// The buffer may still hold data that was read for another client.
     private static void zeroFill(ByteBuffer batch) {
         while (batch.hasRemaining()) {
             batch.put(ZEROS, 0, Math.min(ZEROS.length, batch.remaining()));

@@ -15,10 +15,10 @@ import java.util.function.IntSupplier;
 
 /// Enforces `min.insync.replicas` for the partitions of one raft group.
 ///
-/// Every write is committed on a majority, so only a higher value needs anything. Such a write is
-/// rejected while too few replicas are in sync, and the leader acknowledges it when enough replicas
-/// have synced it. A node that forwarded the write cannot see that, and checks the in-sync replicas
-/// again instead. Thread-safe.
+/// Every write is committed on a majority, so only a higher value needs enforcement. Such a write
+/// is rejected while too few replicas are in sync, and the leader acknowledges it when enough
+/// replicas have synced it. A node that forwarded the write cannot observe that, and rechecks the
+/// in-sync replicas instead. Thread-safe.
 final class MinInSyncGuard {
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -43,7 +43,8 @@ final class MinInSyncGuard {
     }
 
     /// @param inSync counts the partition's in-sync replicas
-    /// @param write appends the batch and reports to the given callback; not called if it is rejected
+    /// @param write appends the batch and reports to the given callback; not called if it is
+    ///     rejected
     void append(
             TopicView topic,
             IntSupplier inSync,

@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/// The partitions of one raft group with a member on this node: the way to its log and to its bytes. Thread-safe.
+/// The local replica of one raft group that hosts partitions. Proposes their commands and gives
+/// access to their state and stored batches. Thread-safe.
 final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
 
-    /// Of batches that wait for the log, in the heap.
+    /// The heap limit for batches that are waiting to be written to the raft log.
     private static final long MAX_PENDING_BYTES = TopicStore.MAX_QUEUED_BYTES;
 
     private static final int NOT_LEADER = -1;
@@ -37,8 +38,7 @@ final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
     private final Runnable onLeadershipGained;
     private volatile int term = NOT_LEADER;
 
-    /// @param onLeadershipGained is told that the group is led here from now on, on the apply
-    ///     thread
+    /// @param onLeadershipGained called on the apply thread when this node becomes the leader
     PartitionRaftGroup(RaftGroup group, PartitionsMachine machine, Runnable onLeadershipGained) {
         this.group = group;
         this.machine = machine;
@@ -59,17 +59,18 @@ final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
         return term != NOT_LEADER;
     }
 
-    /// Of the partitions here: the term of their leader, if that is this node.
+    /// Returns the leader epoch of the group's partitions, which is the raft term; -1 if this node
+    /// is not the leader.
     int leaderEpoch() {
         return term;
     }
 
-    /// Of any node, as this one knows it; `null` if nobody leads.
+    /// Returns the current leader, on any node, as known to this node; `null` if there is none.
     TopicStore.@Nullable Leadership leadership() {
         RaftGroup.GroupStatus status = group.status();
         boolean isFollower =
                 status.role() == RaftGroup.Role.FOLLOWER || status.role() == RaftGroup.Role.OBSERVER;
-        // Who was elected and has not applied everything yet serves nobody.
+        // A newly elected leader serves no requests until it has applied the whole log.
         return isLeader() || isFollower
                 ? new TopicStore.Leadership(status.leader(), status.term(), status.voters())
                 : null;
@@ -86,7 +87,7 @@ final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
         term = NOT_LEADER;
     }
 
-    /// What clients ask for.
+    /// Submits a command on behalf of a client.
     void submit(ByteBuffer command, boolean freeing, Consumer<AppendOutcome> done) {
         commands.submit(PartitionCommandCodec.LEVEL, command, freeing, done);
     }
@@ -106,9 +107,9 @@ final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
         }
     }
 
-    /// A batch of records: copied once, to where the log takes it from.
+    /// Appends a record batch. It is copied once, directly into the proposal's buffer.
     ///
-    /// @param logAppendTime whether its records get the time at which they came
+    /// @param logAppendTime whether its records get their arrival time as timestamp
     void append(
             long partition,
             int leaderEpoch,
@@ -176,17 +177,17 @@ final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
                 done);
     }
 
-    /// As [#propose], for a batch above [BatchRules#MAX_SMALL_BYTES], which is not copied.
+    /// Like [#propose], for a batch above [BatchRules#MAX_SMALL_BYTES]. The batch is not copied.
     void proposeLarge(ByteBuffer commandHeader, ByteBuffer batch, Consumer<AppendOutcome> done) {
         commands.proposeWithPayload(PartitionCommandCodec.LEVEL, commandHeader, batch, done);
     }
 
-    /// What this node decides by itself, because it leads.
+    /// Like [#propose], but accepted even when the disk is full.
     void proposeFreeing(ByteBuffer command, Consumer<AppendOutcome> done) {
         commands.proposeFreeing(PartitionCommandCodec.LEVEL, command, done);
     }
 
-    /// What this node writes by itself, because it leads.
+    /// Proposes a command that this node issues as leader. It is not forwarded.
     void propose(ByteBuffer command, Consumer<AppendOutcome> done) {
         commands.propose(PartitionCommandCodec.LEVEL, command, done);
     }

@@ -23,14 +23,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Reads records of partitions: at once what is in memory, the rest on a thread that may block.
+/// Reads records from partitions: cached records on the calling thread, all others on a worker
+/// thread that may block.
 final class PartitionReader {
 
-    /// Of each thread that reads for clients; holds any small batch, or a chunk of a large one.
+    /// One buffer per reader thread; it holds any small batch, or one chunk of a large one.
     private static final ThreadLocal<ByteBuffer> SCRATCH =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(1 << 20));
 
-    /// One thread each. The partitions of a raft group have the same one: what a read of the disk brought beyond what was wanted is at hand there for the next.
+    /// One thread each. All partitions of a raft group use the same thread, so the next read can
+    /// reuse its read-ahead data.
     private final List<WorkerPool> workers;
 
     private final ReadFailureLogger failures;
@@ -104,7 +106,9 @@ final class PartitionReader {
         ReadOutcome read(PartitionView snapshot) throws IOException;
     }
 
-    /// Records may go while they are read, and nothing is damaged: then the offset is out of range, or compaction has written them anew, and they are there.
+    /// A read may fail without corruption, because its records were removed meanwhile. After a
+    /// truncation the offset is out of range; after a compaction the read is retried on the
+    /// rewritten records.
     private static ReadOutcome readWithRetry(
             PartitionRaftGroup group, PartitionView view, Consumer<Exception> failed, DiskRead diskRead) {
         PartitionView snapshot = view;
@@ -144,8 +148,8 @@ final class PartitionReader {
         return new Found(offsets, records, aborted);
     }
 
-    /// A large batch is read by itself: the first batch if it is large, else those before the first
-    /// large one.
+    /// A large batch is always read alone. Returns the first batch if it is large, otherwise the
+    /// batches before the first large one.
     private static List<BatchLocation> splitAtLargeBatch(List<BatchLocation> locations) {
         for (int i = 0; i < locations.size(); i++) {
             if (locations.get(i).bytes() > BatchRules.MAX_SMALL_BYTES) {
@@ -159,7 +163,7 @@ final class PartitionReader {
         return !locations.isEmpty() && locations.getFirst().bytes() > BatchRules.MAX_SMALL_BYTES;
     }
 
-    /// Those from the first on that are in memory.
+    /// Returns the leading batches that are cached in memory.
     private static List<ByteBuffer> cachedPrefix(PayloadStore payloads, List<BatchLocation> locations) {
         List<ByteBuffer> found = new ArrayList<>(locations.size());
         for (BatchLocation location : locations) {
@@ -175,7 +179,7 @@ final class PartitionReader {
     private static StoredRecords readEagerly(PartitionView view, List<BatchLocation> locations, PayloadStore payloads)
             throws IOException {
         if (locations.isEmpty()) {
-            // Compaction left nothing there.
+            // Compaction removed all records in this range.
             return StoredRecords.NONE;
         }
         if (isLarge(locations)) {

@@ -18,13 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Sees to it that the raft groups have the partitions that `meta` says, and no others: those that are led here. What did not succeed is tried again.
+/// Creates and deletes partitions in the raft groups that this node leads, so that they match the
+/// topics in `meta`. Failed commands are retried.
 final class PartitionReconciler {
 
     private final Map<Integer, PartitionRaftGroup> groups;
     private final Supplier<TopicsView> topics;
 
-    /// Who waits for a partition to be there.
+    /// Futures that complete when a partition exists, by partition id.
     private final Map<Long, CompletableFuture<Void>> awaited = new ConcurrentHashMap<>();
 
     private TopicsView knownTopics = TopicsView.NONE;
@@ -35,7 +36,7 @@ final class PartitionReconciler {
         this.topics = topics;
     }
 
-    /// Apply thread: there is another view.
+    /// Called on the apply thread with each new view.
     void onTopicsChanged(TopicsView view) {
         for (TopicView topic : view.all()) {
             TopicView before = knownTopics.topic(topic.id());
@@ -69,16 +70,18 @@ final class PartitionReconciler {
 
     private void submit(@Nullable PartitionRaftGroup group, ByteBuffer command) {
         if (group != null && group.isLeader()) {
-            // An empty partition takes next to nothing, and without it nothing of the topic works.
+            // Proposed even when the disk is full: an empty partition takes almost no space, and
+            // the topic is unusable without it.
             group.proposeFreeing(
                     command, outcome -> needsReconcile |= !(outcome instanceof AppendOutcome.Stored));
         }
     }
 
-    /// Compares everything. Any thread, one at a time.
+    /// Reconciles all partitions. Any thread, but not concurrently.
     private void reconcileAll() {
         needsReconcile = false;
-        // First what is there: a topic that is made meanwhile must not look like one that is gone.
+        // Lists the existing partitions first, so that a topic created meanwhile is not mistaken
+        // for a deleted one.
         Map<Integer, List<Long>> existing = new HashMap<>();
         groups.forEach((id, group) -> existing.put(id, group.machine().partitions()));
         TopicsView view = topics.get();
@@ -102,19 +105,19 @@ final class PartitionReconciler {
                 });
     }
 
-    /// Everything is to be compared soon.
+    /// Schedules a full reconciliation for the next tick.
     void requestReconcile() {
         needsReconcile = true;
     }
 
-    /// Now and then.
+    /// Called periodically.
     void reconcileIfNeeded() {
         if (needsReconcile) {
             reconcileAll();
         }
     }
 
-    /// Completes when all partitions of the topic with a member here are served.
+    /// Completes when all of the topic's partitions with a local replica exist.
     CompletableFuture<Void> open(TopicView topic) {
         List<CompletableFuture<Void>> missing = new ArrayList<>();
         for (int i = 0; i < topic.partitions(); i++) {
@@ -132,7 +135,7 @@ final class PartitionReconciler {
         return CompletableFuture.allOf(missing.toArray(CompletableFuture[]::new));
     }
 
-    /// A partition is there, or gone. Apply thread.
+    /// Called on the apply thread when a partition was created, changed or deleted.
     void onPartitionChanged(long partition) {
         CompletableFuture<Void> opened = awaited.remove(partition);
         if (opened != null) {

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Who waits for partitions to change. Thread-safe.
+/// Holds the callbacks that wait for partitions to change. Thread-safe.
 final class PartitionWatchers {
 
     private final Map<Long, Set<Watch>> byPartition = new ConcurrentHashMap<>();
 
-    /// A watch of its own for each call, even with the same runnable.
+    /// Gives each registration its own identity, even if two use the same callback.
     private static final class Watch {
         private final Runnable onChange;
 

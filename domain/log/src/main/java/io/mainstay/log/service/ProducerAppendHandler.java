@@ -30,17 +30,18 @@ import java.util.function.Consumer;
 /// local state may be stale, so each batch carries its transaction's number, and the partition
 /// rejects it if that transaction has ended.
 ///
-/// **First batches.** If a producer's first batch fails and the next one is stored, the retry of the
-/// first is out of order for ever. A partition therefore rejects an unknown producer that does not
-/// start at sequence 0, with a retriable error. Producers retry their oldest batch first. If the
-/// same batch comes again, none is missing: the partition has expired the producer, and accepts it.
+/// **First batches.** If a producer's first batch fails and the next one is stored, every retry of
+/// the first is out of order. A partition therefore rejects an unknown producer that does not start
+/// at sequence 0, with a retriable error. Producers retry their oldest batch first. If the same
+/// batch arrives again, none is missing: the partition has expired the producer's state, and
+/// accepts the batch.
 ///
 /// Thread-safe.
 final class ProducerAppendHandler {
 
     private static final int MAX_REJECTED_STARTS = 10_000;
 
-    /// The arguments of a [io.mainstay.log.command.PartitionCommand.CheckedAppend].
+    /// The arguments of a [CheckedAppend].
     record Checks(long transaction, SequenceCheck sequence) {}
 
     /// Appends a batch to its partition.
@@ -66,17 +67,18 @@ final class ProducerAppendHandler {
 
     private final TransactionStateStore transactions;
 
-    /// Batches behind one that is being verified. Guarded by itself.
+    /// Batches queued behind one that is being verified. Guarded by itself.
     private final Map<Key, Deque<Pending>> waiting = new HashMap<>();
 
-    /// The lowest sequence number seen of each producer that a partition has rejected as unknown.
+    /// The lowest sequence number seen from each producer that a partition has rejected as unknown.
     private final Map<Key, Integer> rejectedStarts = new ConcurrentHashMap<>();
 
     ProducerAppendHandler(TransactionStateStore transactions) {
         this.transactions = transactions;
     }
 
-    /// Notes a batch before anything can reject it: a later one must not pass for the oldest.
+    /// Records a batch's sequence number before any check can reject it, so that a later batch is
+    /// not mistaken for the oldest.
     ///
     /// @param batch not validated yet
     void onArrival(long partition, ByteBuffer batch) {
@@ -89,7 +91,7 @@ final class ProducerAppendHandler {
     }
 
     /// @param batch copied if it has to wait
-    /// @param transaction `null` if the request names no transactional id
+    /// @param transaction `null` if the request has no transactional id
     void append(
             long partition,
             ByteBuffer batch,

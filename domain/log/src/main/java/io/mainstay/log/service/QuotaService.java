@@ -11,7 +11,7 @@ import io.mainstay.log.state.QuotasMachine;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// [QuotaStore] over `meta`.
+/// Implements [QuotaStore] on the `meta` raft group.
 final class QuotaService implements QuotaStore {
 
     private static final long MAX_PENDING_BYTES = 4L << 20;

@@ -10,7 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Logs that a partition cannot be read, once a minute at most: its consumers try again and again. Thread-safe.
+/// Logs that a partition cannot be read, at most once a minute per partition, because its consumers
+/// keep retrying. Thread-safe.
 final class ReadFailureLogger {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadFailureLogger.class);
@@ -18,7 +19,7 @@ final class ReadFailureLogger {
 
     private final Clock clock;
 
-    /// By partition: when it was logged.
+    /// The time of the last log line, by partition id.
     private final Map<Long, Long> lastLoggedNanos = new HashMap<>();
 
     ReadFailureLogger(Clock clock) {

@@ -22,9 +22,9 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 
-/// Tracks the in-sync replicas of the raft groups that hold partitions, and of `meta`.
+/// Tracks the in-sync replicas of the raft groups that host partitions, and of `meta`.
 ///
-/// Only a leader knows how far its followers are, so [#poll] requests a report from the leaders of
+/// Only a leader knows its followers' progress, so [#poll] requests a report from the leaders of
 /// the other groups. Without a report (a new leader, or one of release 0.2.0) every reachable
 /// replica counts as in sync. Thread-safe.
 final class ReplicaTracker implements ReplicationStatus {
@@ -55,7 +55,7 @@ final class ReplicaTracker implements ReplicationStatus {
         hosted.hosted(GroupKind.QUEUES).forEach(group -> groups.put(group.id(), group));
     }
 
-    /// Starts to respond to the requests of other nodes.
+    /// Registers the handler for report requests from other nodes.
     void serve() {
         if (rpc != null) {
             rpc.serve(REPORT, (_, _, done) -> done.accept(report()));

@@ -28,7 +28,7 @@ final class RetentionEnforcer {
     private final Supplier<TopicsView> topics;
     private final BiConsumer<TopicView, Map<Integer, ArrivalMark>> storeMarks;
 
-    /// @param storeMarks takes new marks by partition; a lost one is set again in the next run
+    /// @param storeMarks stores new marks, by partition; a lost mark is set again in the next run
     RetentionEnforcer(
             Map<Integer, PartitionRaftGroup> groups,
             Supplier<TopicsView> topics,
@@ -38,7 +38,7 @@ final class RetentionEnforcer {
         this.storeMarks = storeMarks;
     }
 
-    /// Checks all partitions that are led here. May read indexes from the disk.
+    /// Checks all partitions that this node leads. May read indexes from disk.
     void run() {
         for (TopicView topic : topics.get().all()) {
             Map<Integer, ArrivalMark> marks = new TreeMap<>();
@@ -62,7 +62,7 @@ final class RetentionEnforcer {
         if (group == null || view == null || !group.isLeader() || view.start() == view.end()) {
             return;
         }
-        // After the view, so that all its records have arrived by then.
+        // Read after the view, so that all of the view's records arrived before this time.
         long nowMs = group.group().timeMs();
         if (RetentionRules.needsMark(topic, view, nowMs)) {
             marks.put(partition, new ArrivalMark(view.end(), nowMs));

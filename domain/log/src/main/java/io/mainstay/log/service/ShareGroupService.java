@@ -42,8 +42,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 
-/// [ShareGroupDelivery] of the partitions that are led here, and the [ShareProgressStore]. Who has
-/// which record is in memory; what was settled is in the log before it is answered.
+/// Implements [ShareGroupDelivery] for the partitions that this node leads, and
+/// [ShareProgressStore]. Acquisitions are kept only in memory. An acknowledgement is written to the
+/// raft log before the response is sent.
 final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShareGroupService.class);
@@ -51,7 +52,7 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
-    /// Records that go to the dead letters together.
+    /// The maximum number of records written to the dead letter topic at a time.
     private static final int MAX_DEAD_LETTER_BATCH = 500;
 
     private final Platform platform;
@@ -63,13 +64,13 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
     private final DeadLetterWriter deadLetters;
     private final Threads.Handle ticker;
 
-    /// Of a raft group with a copy on this node.
+    /// The local replica of a raft group.
     private record Replica(SharesMachine machine, CommandBatcher<Boolean> commands) {}
 
-    /// What the leader knows in one term. Its monitor guards the records, and the order of what is
-    /// written of them.
+    /// The leader's state of one share-partition in one term. Its monitor guards the records and
+    /// orders their writes to the raft log.
     ///
-    /// @param writingDeadLetters while dead records are on their way to the dead letters
+    /// @param writingDeadLetters true while a write to the dead letter topic is in flight
     private record LeaderState(int term, int epoch, SharePartitionState records, AtomicBoolean writingDeadLetters) {}
 
     private static final class FailureMapper implements FailureReplyFactory<Boolean> {
@@ -129,7 +130,7 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
         return applied;
     }
 
-    // --- the table -------------------------------------------------------------------------------
+    // --- ShareProgressStore ----------------------------------------------------------------------
 
     @Override
     public CompletableFuture<Boolean> initialize(ShareGroupPartition key, int epoch, long start) {
@@ -142,7 +143,7 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
     @Override
     public CompletableFuture<Boolean> delete(ShareGroupPartition key) {
         Replica member = replicaOf(key);
-        // A topic that is gone takes what was known of it along, see tick.
+        // The progress for a deleted topic is removed by tick().
         return member == null
                 ? CompletableFuture.completedFuture(true)
                 : write(member, Kind.DELETE, key, 0, new ShareProgress(0, 0, List.of()));
@@ -154,13 +155,14 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
         return member == null ? null : member.machine.progress(key);
     }
 
-    // --- records ---------------------------------------------------------------------------------
+    // --- ShareGroupDelivery ----------------------------------------------------------------------
 
     private static ShareGroupPartition key(String group, TopicView topic, int partition) {
         return new ShareGroupPartition(group, topic.partitionId(partition));
     }
 
-    /// With the group's present settings. Under the monitor.
+    /// Returns the records with the group's current settings applied. The caller must hold the
+    /// state's monitor.
     private SharePartitionState records(ShareGroupPartition key, LeaderState state) {
         return state.records.configure(
                 lockMs(key.group()),
@@ -178,7 +180,7 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
         return settings.value(group, GroupSetting.SHARE_ISOLATION).equals("read_committed");
     }
 
-    /// `null`: another node leads the partition, or the group does not read it.
+    /// Returns `null` if another node leads the partition, or the group does not consume it.
     private @Nullable LeaderState loadState(ShareGroupPartition key, TopicView topic, int partition) {
         PartitionOffsets offsets = topicStore.leaderOffsets(topic, partition);
         Replica member = replicaOf(key);
@@ -206,7 +208,7 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
                         ? leaderStates.putIfAbsent(key, created) == null
                         : leaderStates.replace(key, cached, created);
         if (installed && isFirstRead) {
-            // Whoever leads next begins at the same record.
+            // Stores the start offset, so that the next leader starts at the same record.
             write(member, Kind.UPDATE, key, created.term, from)
                     .thenAccept(applied -> evictIfFailed(applied, key, created));
         }
@@ -219,7 +221,8 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
                 : offsets.end();
     }
 
-    /// What is not certainly in the table is read from there again.
+    /// Discards the in-memory state if a write may have failed, so that it is reloaded from the
+    /// state machine.
     private void evictIfFailed(boolean applied, ShareGroupPartition key, LeaderState state) {
         if (!applied) {
             leaderStates.remove(key, state);
@@ -288,7 +291,8 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
                 });
     }
 
-    /// Brings what is dead to the dead letters, a piece at a time; what is left then waits for the next tick.
+    /// Writes dead records to the dead letter topic, one batch at a time. After a failure the rest
+    /// waits for the next tick.
     private void writeDeadLetters(ShareGroupPartition key, LeaderState state) {
         TopicView topic = topicStore.topics().topic(TopicView.numberOf(key.partition()));
         if (topic == null || leaderStates.get(key) != state || !state.writingDeadLetters.compareAndSet(false, true)) {

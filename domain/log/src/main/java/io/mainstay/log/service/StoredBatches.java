@@ -9,10 +9,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Batches as the journal has them. What a batch is called was not known when it was written, so
-/// offset and leader epoch are put in on the way out.
+/// Batches as they are stored in the journal. A batch's base offset and leader epoch are not known
+/// when it is written, so they are filled in on read.
 ///
-/// @param payloads of the first places; there may be fewer than places
+/// @param payloads the bytes of the leading batches; there may be fewer payloads than locations
 record StoredBatches(
         PartitionView partition, List<BatchLocation> locations, List<ByteBuffer> payloads, int bytes)
         implements StoredRecords {

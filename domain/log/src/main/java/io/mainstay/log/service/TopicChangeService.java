@@ -27,11 +27,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 
-/// Validates changes of topics, and proposes them to `meta` in the newest form that all nodes read.
-/// Thread-safe.
+/// Validates topic changes, and proposes them to `meta` in the newest format that all nodes can
+/// read. Thread-safe.
 final class TopicChangeService {
 
-    /// Of changes that wait for `meta`.
+    /// The limit for changes that are waiting to be written to `meta`.
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
     private final Platform platform;
@@ -106,7 +106,7 @@ final class TopicChangeService {
                 : new TopicMetadataCommand.Change(newId(), canonical);
     }
 
-    /// Marks let retention free space, so they are written when the disk is full, too.
+    /// Marks let retention free disk space, so they are written even when the disk is full.
     void storeMarks(TopicView topic, Map<Integer, ArrivalMark> marks) {
         if (!isLegacyCluster()) {
             TopicMetadataCommand command = new TopicMetadataCommand.MarkArrivals(topic.id(), topic.name(), marks);
@@ -144,7 +144,8 @@ final class TopicChangeService {
                                 : CompletableFuture.completedFuture(outcome));
     }
 
-    /// A random one as RFC 9562 has them (version 4), so it is none that Kafka keeps for itself.
+    /// Generates a random version 4 UUID (RFC 9562), so that it never equals one of Kafka's
+    /// reserved ids.
     private UUID newId() {
         long high = platform.random().nextLong() & ~0xF000L | 0x4000L;
         long low = platform.random().nextLong() & ~(3L << 62) | 1L << 63;

@@ -14,8 +14,8 @@ final class TopicSettingWarnings {
 
     private TopicSettingWarnings() {}
 
-    /// @param topic as it was created or altered
-    /// @param replicas of its partitions; 0 if unknown
+    /// @param topic the topic after it was created or altered
+    /// @param replicas the replica count of its partitions; 0 if unknown
     static void log(TopicView topic, int replicas) {
         long minInSync = topic.number(TopicSetting.MIN_INSYNC_REPLICAS);
         if (replicas > 0 && minInSync > replicas) {

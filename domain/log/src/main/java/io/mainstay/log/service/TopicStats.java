@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Figures of topics, over all of them.
+/// Totals over all topics, for metrics and the node overview.
 ///
-/// @param records that are kept, without the offset commits in `__consumer_offsets`
+/// @param records the retained records, excluding the offset commits in `__consumer_offsets`
 record TopicStats(int topics, int partitions, long records, long bytes) {
 
-    /// Of partitions that this node leads.
+    /// Sums the partitions that this node leads.
     static TopicStats of(TopicStore topicStore) {
         return of(topicStore, topicStore::leaderOffsets);
     }
 
-    /// Of all partitions that this node has.
+    /// Sums all partitions with a replica on this node.
     static TopicStats ofLocalReplicas(TopicStore topicStore) {
         return of(topicStore, topicStore::localOffsets);
     }

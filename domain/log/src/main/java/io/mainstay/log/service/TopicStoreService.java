@@ -54,7 +54,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 
-/// [TopicStore] over the machines of this node.
+/// Implements [TopicStore] on this node's state machines.
 public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     private static final Duration TICK = Duration.ofSeconds(1);
@@ -65,7 +65,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     /// A codec thread may hold a batch of the largest size twice.
     private static final long HEAP_BYTES_PER_CODEC_THREAD = 256 << 20;
 
-    /// At least two, so that one expensive partition does not hold up all others.
+    /// At least two, so that one expensive partition does not block all others.
     private static final int CODEC_THREADS =
             Math.clamp(
                     Math.min(
@@ -94,10 +94,10 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private final CompactionScheduler compaction;
     private final Threads.Handle compactionTask;
 
-    /// Nothing is served before [#start]. The groups run.
+    /// Serves no requests until [#start] is called. The raft groups must be running.
     ///
     /// @param remoteEndpoints see [TopicStore#remoteEndpoints]
-    /// @param machines of each group of the kind `QUEUES` with a member here, by its id
+    /// @param machines the state machine of each data raft group with a local replica, by group id
     TopicStoreService(
             Platform platform,
             RaftGroups hosted,
@@ -147,12 +147,12 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         guards.values().forEach(MinInSyncGuard::poll);
     }
 
-    /// Begins to follow leadership and topics.
+    /// Subscribes to leadership and topic changes.
     ///
-    /// @return false if it is not known within `timeout` who leads what
+    /// @return false if the initial state was not delivered within `timeout`
     boolean start(RaftGroup meta, Duration timeout) throws InterruptedException {
         CountDownLatch registered = new CountDownLatch(groups.size() + 1);
-        // On the thread that applies: no change of topics is missed, and none comes twice.
+        // Registers on the apply thread, so that no topic change is missed or delivered twice.
         meta.execute(
                 () -> {
                     reconciler.onTopicsChanged(topics.view());
@@ -162,7 +162,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                 () -> {});
         for (PartitionRaftGroup group : groups.values()) {
             group.group().addListener(group);
-            // Behind the listener's first word.
+            // Runs after the listener's initial notification.
             group.group().execute(registered::countDown, registered::countDown);
         }
         return registered.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -204,9 +204,9 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         producers = new ProducerAppendHandler(transactionStore);
     }
 
-    /// Writes the end of a transaction to a partition, whoever leads it.
+    /// Writes a transaction marker to a partition, whichever node leads it.
     ///
-    /// @return whether it is on the disk, or the partition is gone
+    /// @return whether the marker is durable, or the partition was deleted
     CompletableFuture<Boolean> endTransaction(
             long partition, long transaction, boolean commit, ByteBuffer marker) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
@@ -228,7 +228,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                         leadership.epoch(),
                         commit ? TransactionEnd.COMMIT : TransactionEnd.ABORT,
                         marker);
-        // A producer that was fenced meanwhile has no transaction there.
+        // A producer that was fenced meanwhile has no transaction in the partition.
         group.appendMarker(
                 command,
                 transaction,
@@ -241,7 +241,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         return done;
     }
 
-    /// Has a thread do what may take a while, such as to unfold records.
+    /// Runs a slow task, such as decompressing records, on a worker thread.
     void submit(Runnable task) {
         workers.getLast().submit(task);
     }
@@ -338,7 +338,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                         done);
     }
 
-    /// Passes the batch to store to `next`, or the reason against it to `done`, on any thread.
+    /// Passes the batch to store to `next`, or the rejection to `done`, on any thread.
     private void validate(
             TopicView topic,
             int partition,

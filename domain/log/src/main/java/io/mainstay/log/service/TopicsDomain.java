@@ -46,7 +46,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-/// The log, as a part of the node: topics in `meta`, their partitions and consumer groups in the raft groups of the kind `QUEUES`.
+/// Assembles the topics domain of a node. Topic metadata is stored in `meta`; partitions and
+/// consumer groups are stored in the data raft groups (kind `QUEUES`).
 public final class TopicsDomain implements Domain {
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
@@ -175,7 +176,7 @@ public final class TopicsDomain implements Domain {
                         shareService,
                         context.services().find(PeerRpc.class).orElse(null));
         groups = coordinator;
-        // On the thread that applies: no change of topics is missed, and none comes twice.
+        // Registers on the apply thread, so that no topic change is missed or delivered twice.
         hosted.meta()
                 .execute(
                         () -> {

@@ -1,4 +1,5 @@
-/// The log on one node. Start with [TopicStoreService].
+/// Implements the topics API on one node: appends, reads, retention, compaction and share groups.
+/// Start with [TopicStoreService]; [TopicsDomain] assembles the parts.
 @NullMarked
 package io.mainstay.log.service;
 

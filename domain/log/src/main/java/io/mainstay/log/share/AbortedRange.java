@@ -1,4 +1,5 @@
 package io.mainstay.log.share;
 
-/// Offsets from `first` to `last` whose records count for nobody who reads committed records.
+/// An inclusive range of offsets that belongs to an aborted transaction and is skipped with
+/// `read_committed`.
 public record AbortedRange(long first, long last) {}

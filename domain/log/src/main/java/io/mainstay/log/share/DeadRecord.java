@@ -1,8 +1,7 @@
 package io.mainstay.log.share;
 
-/// A record that no member of a share group gets any more and that is not among the group's dead
-/// letters yet.
+/// A record that a share group will not deliver again and that is not in its dead letter topic yet.
 ///
-/// @param deliveryCount how often it was given
-/// @param rejected by a member; otherwise it was given too often
+/// @param deliveryCount the number of times that it was delivered
+/// @param rejected true if a member rejected it; false if it reached the delivery limit
 public record DeadRecord(long offset, int deliveryCount, boolean rejected) {}

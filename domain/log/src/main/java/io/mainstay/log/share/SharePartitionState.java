@@ -15,18 +15,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Who has which records of a partition, for one share group.
+/// Tracks which member of a share group has acquired which records of one partition.
 ///
 /// ```
-///          start                        next
-/// settled │ free, taken or settled │ never given
+///          start                              next
+/// settled │ available, acquired or settled │ never delivered
 /// ```
-/// A record that no member gets any more is settled, or dead where the group keeps dead letters: then it is settled once it is among them.
+/// A record that will not be delivered again is settled. If the group has a dead letter topic, a
+/// rejected or exhausted record is first *dead*, and is settled once it is written there.
 ///
 /// Times are monotonic, in milliseconds. Not thread-safe.
 public final class SharePartitionState {
 
-    /// Records between `start` and `next`: Kafka's default.
+    /// The maximum number of records between `start` and `next`; Kafka's default.
     private static final int MAX_IN_FLIGHT = 2_000;
 
     private final int epoch;
@@ -64,7 +65,7 @@ public final class SharePartitionState {
         }
     }
 
-    /// @param progress with a known start
+    /// @param progress must have a known start offset
     public SharePartitionState(ShareProgress progress) {
         configure(
                 Integer.parseInt(GroupSetting.SHARE_LOCK_MS.defaultValue()),
@@ -84,11 +85,11 @@ public final class SharePartitionState {
         }
     }
 
-    /// What holds for records that are given or returned from now on.
+    /// Sets the limits for records that are acquired or released from now on.
     ///
-    /// @param lockDurationMs how long a member has a record
-    /// @param max how often a record is given
-    /// @param dead whether there are dead letters
+    /// @param lockDurationMs how long a member holds an acquired record
+    /// @param max the maximum number of deliveries per record
+    /// @param dead whether the group has a dead letter topic
     public SharePartitionState configure(int lockDurationMs, int max, boolean dead) {
         lockMs = lockDurationMs;
         deliveryLimit = max;
@@ -96,9 +97,9 @@ public final class SharePartitionState {
         return this;
     }
 
-    /// Where to read; -1: too much is on its way.
+    /// Returns the offset to read from; -1 if too many records are in flight.
     ///
-    /// @param logStartOffset offset that the partition has: older records are gone
+    /// @param logStartOffset the partition's oldest offset; the state of older records is dropped
     public long nextFetchOffset(long logStartOffset) {
         if (logStartOffset > start) {
             inFlight.headMap(logStartOffset).clear();
@@ -114,9 +115,9 @@ public final class SharePartitionState {
         return inFlight.size() < MAX_IN_FLIGHT ? next : -1;
     }
 
-    /// Gives a member what is free from `from` up to `to`, which is behind the last one.
+    /// Acquires for a member the available records from `from` (inclusive) to `to` (exclusive).
     ///
-    /// @param aborted what lies there and is given to nobody, in the order of offsets
+    /// @param aborted the ranges in between that must not be delivered, in offset order
     public List<AcquiredRange> acquire(
             String member, long from, long to, List<AbortedRange> aborted, int max, long nowMs) {
         List<AcquiredRange> acquired = new ArrayList<>();
@@ -167,7 +168,7 @@ public final class SharePartitionState {
         }
     }
 
-    /// @return false if the member does not have all of them: nothing happens then
+    /// @return false if the member does not hold all of the records; nothing changes then
     public boolean acknowledge(String member, List<AckBatch> acks, long nowMs) {
         for (AckBatch range : acks) {
             long count = range.last() - range.first() + 1;
@@ -213,14 +214,14 @@ public final class SharePartitionState {
         }
     }
 
-    /// @return whether it had any
+    /// @return whether the member held any records
     public boolean release(String member) {
         return releaseIf(inFlightRecord -> member.equals(inFlightRecord.member));
     }
 
-    /// Takes back what members have for too long.
+    /// Releases the records whose acquisition lock has expired.
     ///
-    /// @return whether there was any
+    /// @return whether there were any
     public boolean expire(long nowMs) {
         return releaseIf(inFlightRecord -> inFlightRecord.member != null && inFlightRecord.lockExpiryMs - nowMs <= 0);
     }
@@ -237,7 +238,7 @@ public final class SharePartitionState {
         return any;
     }
 
-    /// Records that are to go to the dead letters, the oldest ones first.
+    /// Returns the records that are waiting to be dead-lettered, oldest first.
     public List<DeadRecord> deadRecords(int max) {
         List<DeadRecord> dead = new ArrayList<>();
         for (Map.Entry<Long, InFlightRecord> entry : inFlight.entrySet()) {
@@ -252,7 +253,7 @@ public final class SharePartitionState {
         return dead;
     }
 
-    /// These are among the dead letters.
+    /// Settles records that were written to the dead letter topic.
     public void onDeadLettered(List<DeadRecord> dead) {
         for (DeadRecord each : dead) {
             InFlightRecord inFlightRecord = inFlight.get(each.offset());
@@ -263,7 +264,7 @@ public final class SharePartitionState {
         advanceStart();
     }
 
-    /// As the log keeps it: what members have is free there.
+    /// Returns the state to replicate. Acquired records appear in it as available.
     public ShareProgress progress() {
         List<Range> ranges = new ArrayList<>();
         inFlight.forEach(

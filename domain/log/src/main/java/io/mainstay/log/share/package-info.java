@@ -1,6 +1,6 @@
-/// Share groups: members take records of a partition one by one, as from a queue, and settle each.
-/// [io.mainstay.log.share.SharePartitionState] has the rules, the leader of the partition keeps it
-/// in memory, and what was settled is in the log ([io.mainstay.log.state.SharesMachine]).
+/// Share groups: members acquire and acknowledge individual records of a partition, as from a
+/// queue. Start with [SharePartitionState], which holds the rules and is kept in memory on the
+/// partition's leader. Acknowledged progress is replicated in [SharesMachine].
 @NullMarked
 package io.mainstay.log.share;
 

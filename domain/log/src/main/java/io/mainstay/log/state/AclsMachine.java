@@ -11,14 +11,14 @@ import io.mainstay.log.command.AclCommand;
 import java.nio.ByteBuffer;
 import java.util.TreeSet;
 
-/// ACLs in `meta`. A reply is empty, or says why nothing was changed.
+/// Stores the ACLs in `meta`. A reply is empty on success, otherwise an error message.
 public final class AclsMachine extends SmallSnapshotMachine<AclCommand, String> {
 
     private final TreeSet<KafkaAcl> acls = new TreeSet<>();
     private boolean changed;
     private volatile AclSet view = AclSet.NONE;
 
-    /// After the last published command. Any thread.
+    /// Returns the ACLs as of the last published command. Any thread.
     public AclSet view() {
         return view;
     }

@@ -17,23 +17,24 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
-/// The batches of one partition in order. Full blocks go to the [BlockStore], but for the latest, which readers who keep up still need; so a partition takes the
-/// same heap however long it is. Apply thread only; what it shows never changes.
+/// The offset index of one partition: its batches in order. Full blocks are moved to the
+/// [BlockStore], except the latest, which caught-up consumers still need. A partition's heap use
+/// therefore does not depend on its length. Apply thread only; published blocks are immutable.
 final class BatchIndex {
 
     private static final int INITIAL_CAPACITY = 4;
 
     private static final IndexBlock[] NONE = {};
 
-    /// Full blocks that stay in the heap.
+    /// The number of full blocks that stay in the heap.
     private static final int HEAP_BLOCKS = 1;
 
     private final BlockStore store;
 
-    /// Full ones, oldest first.
+    /// The full blocks, oldest first.
     private final List<IndexBlock> full = new ArrayList<>();
 
-    /// The same for readers; a new one whenever they change.
+    /// A copy of `full` for readers, replaced on every change.
     private IndexBlock[] fullPublished = NONE;
 
     private long[] tailLongs = new long[0];
@@ -41,12 +42,12 @@ final class BatchIndex {
     private long tailBytes;
     private long tailMaxTimestampMs = Long.MIN_VALUE;
 
-    /// Of batches that are not cut off; the next one likewise.
+    /// The size and count of the batches that are not truncated.
     private long bytes;
 
     private long batches;
 
-    /// Of the oldest batch; [Long#MAX_VALUE]: there is none.
+    /// The address of the oldest batch; [Long#MAX_VALUE] if there is none.
     private long lowestAddress = Long.MAX_VALUE;
 
     BatchIndex(BlockStore store) {
@@ -61,7 +62,8 @@ final class BatchIndex {
         return batches;
     }
 
-    /// @param maxTimestampMs of the batch, or when it came if its records have no time
+    /// @param maxTimestampMs the batch's max timestamp, or its arrival time if its records have no
+    ///     timestamp
     void add(long baseOffset, BatchHeader header, long address, int batchBytes, long maxTimestampMs) {
         if (count == IndexBlock.MAX_BATCHES) {
             full.add(tailBlock());
@@ -88,7 +90,7 @@ final class BatchIndex {
         tailMaxTimestampMs = Long.MIN_VALUE;
     }
 
-    /// Readers may hold the array: what they see of it is never written again.
+    /// Readers may hold the array, so the entries that they can see are never overwritten.
     private void put(BatchLocation location) {
         int at = count * IndexBlock.LONGS_PER_BATCH;
         if (at == tailLongs.length) {
@@ -152,10 +154,10 @@ final class BatchIndex {
         }
     }
 
-    /// Batches whose last record lies before `offset` go. A block that is needed in part stays
-    /// whole, and so does what it says of itself.
+    /// Removes the batches whose last record is before `offset`. A block that is still partly
+    /// needed stays whole, including its summary fields.
     ///
-    /// @param oldStart the oldest offset until now
+    /// @param oldStart the previous log start offset
     void truncateBefore(long oldStart, long offset) {
         for (IndexBlock block : blocks()) {
             if (block.firstOffset() >= offset) {
@@ -195,12 +197,12 @@ final class BatchIndex {
         full.forEach(this::drop);
     }
 
-    /// All full blocks, for readers.
+    /// Returns all full blocks, for readers.
     IndexBlock[] full() {
         return fullPublished;
     }
 
-    /// The one that still grows.
+    /// Returns the block that is still being filled.
     @Nullable IndexBlock tail() {
         return count == 0 ? null : tailBlock();
     }
@@ -218,7 +220,7 @@ final class BatchIndex {
         return lowestAddress;
     }
 
-    /// Of the oldest batch that has a record from `start` on.
+    /// Returns the address of the oldest batch that has a record at or after `start`.
     private long lowestAddressFrom(long start) {
         IndexBlock first = full.isEmpty() ? tail() : full.getFirst();
         if (first == null) {
@@ -254,8 +256,8 @@ final class BatchIndex {
 
     // --- snapshot ------------------------------------------------------------------------------
 
-    /// @param withHandles whether handles are written, which mean something to this member only;
-    ///     without them the same state has the same bytes everywhere
+    /// @param withHandles whether to write block handles, which are valid only on this replica;
+    ///     without them, equal state has equal bytes on all replicas
     void write(SnapshotLongWriter out, boolean withHandles) {
         out.put(bytes);
         out.put(batches);

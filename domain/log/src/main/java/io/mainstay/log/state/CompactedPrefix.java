@@ -12,8 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
 
-/// The older part of a partition whose topic is compacted, without the records that newer ones replaced. A pass writes all that is left of it anew; until it is
-/// finished readers have what was there before. Apply thread only.
+/// The compacted older part of a partition, without superseded records. A compaction pass rewrites
+/// all its surviving records; readers see the previous version until the pass finishes. Apply
+/// thread only.
 final class CompactedPrefix {
 
     private static final IndexBlock[] NONE = {};
@@ -21,10 +22,10 @@ final class CompactedPrefix {
     private final BlockStore store;
     private BatchIndex batches;
 
-    /// What the present pass has written; `null`: there is none, or it was given up.
+    /// The output of the current pass; `null` if there is no pass or it was aborted.
     private @Nullable BatchIndex passOutput;
 
-    /// Number of the newest pass; they begin at 1.
+    /// The number of the latest pass, starting at 1.
     private int pass;
 
     private long end;
@@ -35,7 +36,7 @@ final class CompactedPrefix {
         this.batches = new BatchIndex(store);
     }
 
-    /// Records before it are here, the others are not.
+    /// Returns the first offset that is not in this prefix.
     long end() {
         return end;
     }
@@ -48,7 +49,7 @@ final class CompactedPrefix {
         return batches.bytes();
     }
 
-    /// @return whether the pass goes on
+    /// @return false if the batch's pass was aborted or superseded
     boolean add(Rewrite batch) {
         if (batch.pass() > pass) {
             beginPass(batch.pass());
@@ -79,7 +80,7 @@ final class CompactedPrefix {
         }
     }
 
-    /// @return whether it took effect: all that the pass wrote is here
+    /// @return whether the pass took effect, which requires that all its batches arrived
     boolean finish(FinishCompaction command) {
         if (command.pass() > pass) {
             beginPass(command.pass());
@@ -100,9 +101,9 @@ final class CompactedPrefix {
         return true;
     }
 
-    /// Records before `offset` go.
+    /// Removes the records before `offset`.
     ///
-    /// @param start the oldest offset until now
+    /// @param start the previous log start offset
     void truncateBefore(long start, long offset) {
         abortPass();
         if (start < end) {
@@ -121,12 +122,12 @@ final class CompactedPrefix {
         }
     }
 
-    /// For readers, oldest first.
+    /// Returns the blocks for readers, oldest first.
     IndexBlock[] blocks() {
         return published;
     }
 
-    /// Of this part, with what the present pass has written.
+    /// Returns the payload size of this prefix, including the output of the current pass.
     long payloadBytes(long overhead) {
         return payloadBytes(batches, overhead) + (passOutput == null ? 0 : payloadBytes(passOutput, overhead));
     }

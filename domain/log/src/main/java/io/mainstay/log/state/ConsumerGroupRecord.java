@@ -2,15 +2,15 @@ package io.mainstay.log.state;
 
 import org.jspecify.annotations.Nullable;
 
-/// A record of a partition of consumer groups.
+/// A record that the group coordinator wrote to a partition of `__consumer_offsets`.
 ///
-/// @param number among those of the partition
-/// @param producerId of the open transaction that it belongs to; -1: it counts
-/// @param value `null`: the key is forgotten
+/// @param number its sequential number within the partition
+/// @param producerId the producer of the open transaction that it belongs to; -1 if it is committed
+/// @param value `null` for a tombstone
 public record ConsumerGroupRecord(
         long number, long producerId, short producerEpoch, byte[] key, byte @Nullable [] value) {
 
-    /// The same, once its transaction is committed.
+    /// Returns this record as it is after its transaction commits.
     ConsumerGroupRecord committed() {
         return producerId < 0 ? this : new ConsumerGroupRecord(number, -1, (short) -1, key, value);
     }

@@ -14,10 +14,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
-/// One partition of consumer groups: of each key the newest value, and what open transactions wrote, which counts when they are committed.
+/// The state of one partition of `__consumer_offsets`: the latest value of each key, and the writes
+/// of open transactions, which take effect on commit.
 ///
-/// A value counts by its number, and not by when its transaction ended: the highest wins. Loading what [#records] gives is the same as loading everything that
-/// was ever written.
+/// The value with the highest record number wins, regardless of when its transaction ended.
+/// Replaying [#records] is equivalent to replaying every record that was ever written.
 final class ConsumerGroupTable {
 
     private final TreeMap<byte[], ConsumerGroupRecord> latest = new TreeMap<>(Arrays::compareUnsigned);
@@ -28,7 +29,7 @@ final class ConsumerGroupTable {
         return end;
     }
 
-    /// @return false: a record before these is missing
+    /// @return false if an earlier record is missing
     boolean add(ConsumerGroupCommand command) {
         if (command.base() != end) {
             return false;
@@ -77,7 +78,7 @@ final class ConsumerGroupTable {
         }
     }
 
-    /// All that counts or may still count, in the order of numbers.
+    /// Returns all committed and pending records, ordered by number.
     List<ConsumerGroupRecord> records() {
         List<ConsumerGroupRecord> all = new ArrayList<>(latest.values());
         pendingByProducer.values().forEach(all::addAll);

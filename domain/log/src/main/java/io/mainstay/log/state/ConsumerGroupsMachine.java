@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/// Consumer groups and how far they have read, in a raft group: what must outlive its leader. What the values mean, and who is a member of what, is the business
-/// of the coordinator on the leader, which reads this table when it begins.
+/// Replicates consumer group metadata and committed offsets in a raft group, so that they survive a
+/// failover. The values are opaque here. The coordinator on the leader interprets them and manages
+/// membership; it loads this table when it is elected.
 public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCommand, Boolean> {
 
     private static final int SNAPSHOT_VERSION = 1;
@@ -27,14 +28,14 @@ public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCo
         return table == null ? 0 : table.end();
     }
 
-    /// What a coordinator has to know to go on. Apply thread only.
+    /// Returns the records that a new coordinator must replay. Apply thread only.
     public TableContents load(int partition) {
         ConsumerGroupTable table = tables.get(partition);
         return table == null ? new TableContents(0, List.of()) : new TableContents(table.end(), table.records());
     }
 
-    /// @param end number of the next record
-    /// @param records in the order of their numbers; those that no longer count are left out
+    /// @param end the number of the next record
+    /// @param records ordered by number, without obsolete records
     public record TableContents(long end, List<ConsumerGroupRecord> records) {}
 
     @Override
@@ -47,7 +48,7 @@ public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCo
         return ConsumerGroupCommand.decode(version, command);
     }
 
-    /// Answers whether the records were taken, see [ConsumerGroupCommand#base].
+    /// Replies whether the records were accepted, see [ConsumerGroupCommand#base].
     @Override
     public Applied<Boolean> apply(long offset, long timeMs, ConsumerGroupCommand command) {
         ConsumerGroupTable table =

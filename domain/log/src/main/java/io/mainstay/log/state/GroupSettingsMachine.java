@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/// Settings of consumer groups and share groups in `meta`. A reply is empty, or says why nothing was changed.
+/// Stores the settings of consumer groups and share groups in `meta`. A reply is empty on success,
+/// otherwise an error message.
 public final class GroupSettingsMachine extends SmallSnapshotMachine<GroupSettingCommand, String> {
 
     private final TreeMap<String, Map<String, String>> groups = new TreeMap<>();
@@ -23,12 +24,12 @@ public final class GroupSettingsMachine extends SmallSnapshotMachine<GroupSettin
     private final Map<String, Map<String, String>> views = new ConcurrentHashMap<>();
     private @Nullable BiConsumer<String, Map<String, String>> listener;
 
-    /// After the last published command. Any thread.
+    /// Returns a group's non-default settings as of the last published command. Any thread.
     public Map<String, String> overrides(String group) {
         return views.getOrDefault(group, Map.of());
     }
 
-    /// Tells `subscriber` of all groups with settings, and then of each that changes. Apply thread.
+    /// Notifies `subscriber` of every group with settings, and then of each change. Apply thread.
     public void subscribe(BiConsumer<String, Map<String, String>> subscriber) {
         views.forEach(subscriber);
         listener = subscriber;

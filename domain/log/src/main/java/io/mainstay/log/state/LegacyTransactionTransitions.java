@@ -14,8 +14,9 @@ import io.mainstay.log.view.ProducerTransactionView;
 
 import org.jspecify.annotations.Nullable;
 
-/// The rules for the commands of format level 2, which old logs hold and which a cluster writes
-/// until its upgrade is finalized. They must never change: nodes of 0.2.0 apply the same entries.
+/// The transitions for commands of format level 2, which old raft logs contain and which a cluster
+/// writes until its upgrade is finalized. They must never change: nodes of 0.2.0 apply the same
+/// entries.
 final class LegacyTransactionTransitions {
 
     private LegacyTransactionTransitions() {}

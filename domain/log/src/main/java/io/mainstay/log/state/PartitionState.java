@@ -31,36 +31,38 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
-/// One partition: which offsets there are, and who wrote them. Apply thread only.
+/// The replicated state of one partition: its offset index, producers, transactions and leader
+/// epochs. Apply thread only.
 final class PartitionState {
 
-    /// A producer that wrote nothing for so long is forgotten, unless it has a transaction open: Kafka's default.
+    /// A producer that has not written for this long expires, unless it has an open transaction;
+    /// Kafka's default.
     static final long PRODUCER_EXPIRATION_MS = 24L * 60 * 60 * 1000;
 
-    /// How often it is looked for such producers.
     private static final long EXPIRATION_CHECK_INTERVAL_MS = 10L * 60 * 1000;
 
-    /// Version of the snapshot since which partitions have an older part.
+    /// The first snapshot version with a compacted prefix.
     static final int WITH_COMPACTION = 2;
 
-    /// Version of the snapshot since which producers have the number of their last marker.
+    /// The first snapshot version with the number of each producer's last marker.
     static final int WITH_TRANSACTION_NUMBERS = 3;
 
     final long id;
     private final BlockStore store;
     private final BatchIndex index;
 
-    /// Of a compacted topic.
+    /// Empty unless the topic is compacted.
     private final CompactedPrefix compactedPrefix;
 
     private final TreeMap<Long, ProducerState> producers = new TreeMap<>();
 
-    /// Where open transactions begin.
+    /// The first offset of each open transaction.
     private final TreeSet<Long> openTransactionOffsets = new TreeSet<>();
 
     private AbortedTransactions aborted = AbortedTransactions.NONE;
 
-    /// Blocks of both parts for readers, and what they were made of.
+    /// The cached concatenation of compacted and recent blocks for readers, and the two arrays that
+    /// it was built from.
     private IndexBlock[] joined = {};
 
     private IndexBlock @Nullable [] joinedRecent;
@@ -86,7 +88,7 @@ final class PartitionState {
         return earlyOutcome != null ? earlyOutcome : store(timeMs, append);
     }
 
-    /// @param checked its batch has a producer
+    /// @param checked its batch must have a producer id
     AppendOutcome append(long timeMs, CheckedAppend checked) {
         Append append = checked.append();
         long producerId = append.header().producerId();
@@ -124,7 +126,8 @@ final class PartitionState {
         return new Stored(base, start);
     }
 
-    /// Notes what the batch says of its producer; the answer if it is not to be stored.
+    /// Updates the producer's state from a batch. Returns the outcome if the batch must not be
+    /// stored, otherwise `null`.
     private @Nullable AppendOutcome updateProducer(long timeMs, Append append, SequenceCheck check) {
         expireProducers(timeMs);
         BatchHeader header = append.header();
@@ -190,7 +193,7 @@ final class PartitionState {
         }
     }
 
-    /// @param from beyond the end: everything goes
+    /// @param from a value beyond the log end offset deletes all records
     void truncate(long from) {
         long to = Math.min(from, end);
         if (to > start) {
@@ -203,19 +206,19 @@ final class PartitionState {
         }
     }
 
-    /// @return whether its pass goes on
+    /// @return false if the batch's compaction pass was aborted or superseded
     boolean rewrite(Rewrite batch) {
         return compactedPrefix.add(batch);
     }
 
-    /// @return whether it took effect
+    /// @return whether the pass took effect
     boolean finishCompaction(FinishCompaction command) {
         long before = Math.max(start, compactedPrefix.end());
         if (command.start() != start || command.end() > end || !compactedPrefix.finish(command)) {
             return false;
         }
         index.truncateBefore(before, command.end());
-        // Their records are gone, and so is the mark of their end.
+        // Compaction removed the records and markers of these transactions.
         aborted = aborted.from(command.end());
         return true;
     }
@@ -228,7 +231,7 @@ final class PartitionState {
         return producers.values().stream().map(ProducerState::describe).toList();
     }
 
-    // --- bodies: see [StateMachine] ------------------------------------------------------------
+    // --- payloads: see [StateMachine] ----------------------------------------------------------
 
     long lowestAddress() {
         return Math.min(index.lowestAddress(), compactedPrefix.lowestAddress());
@@ -272,7 +275,8 @@ final class PartitionState {
                 store);
     }
 
-    /// Full blocks of both parts. What is in the older part may stand in the first of the others, too, and is hidden there.
+    /// Returns the full blocks of the compacted prefix and of the recent index. The first recent
+    /// block may overlap the prefix; the overlap is hidden there.
     private IndexBlock[] publishedFullBlocks() {
         IndexBlock[] recent = index.full();
         if (compactedPrefix.end() == 0) {

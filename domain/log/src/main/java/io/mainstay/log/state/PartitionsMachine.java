@@ -34,11 +34,11 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
-/// The partitions of one raft group. A batch of records stays where the journal has it, among the group's bodies; a partition has an index that says which
-/// offsets are where.
+/// The state machine for the partitions of one raft group. Record batches stay in the journal, in
+/// the group's payload store. Each partition has an index from offsets to payload addresses.
 public final class PartitionsMachine implements StateMachine<PartitionCommand, AppendOutcome> {
 
-    /// Of the latest entries of a raft group, for consumers that keep up.
+    /// The bytes of a raft group's latest entries that stay cached for caught-up consumers.
     private static final long CACHED_TAIL_BYTES = 1 << 20;
 
     private static final int SNAPSHOT_VERSION = PartitionState.WITH_TRANSACTION_NUMBERS;
@@ -50,17 +50,18 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
     private final Map<Long, PartitionView> views = new ConcurrentHashMap<>();
     private @Nullable LongConsumer listener;
 
-    /// @param store where the indexes of long partitions go
+    /// @param store holds the index blocks of long partitions
     public PartitionsMachine(BlockStore store) {
         this.store = store;
     }
 
-    /// Is told the id of each partition that changed, on the apply thread, after readers see it. Before the group starts.
+    /// Sets the callback that receives the id of each changed partition, on the apply thread, after
+    /// readers can see the change. Must be set before the raft group starts.
     public void listener(LongConsumer callback) {
         listener = callback;
     }
 
-    /// The partition as readers see it; `null` if it is not here. Any thread.
+    /// Returns the published view of a partition; `null` if it is not hosted here. Any thread.
     public @Nullable PartitionView partition(long id) {
         return views.get(id);
     }
@@ -70,7 +71,7 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
         return List.copyOf(views.keySet());
     }
 
-    /// The producers that a partition knows; `null` if it is not here. Apply thread.
+    /// Returns a partition's active producers; `null` if it is not hosted here. Apply thread.
     public @Nullable List<ActiveProducer> producers(long id) {
         PartitionState partition = partitions.get(id);
         return partition == null ? null : partition.producers();
@@ -112,7 +113,9 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
         return lowest;
     }
 
-    /// Records stay for days, and only who keeps up reads them at once. The collector would copy all others, which costs more than to read them from the journal.
+    /// Records are retained for days, and only caught-up consumers read them right away. Caching
+    /// the rest would make the garbage collector copy them, which costs more than reading them from
+    /// the journal.
     @Override
     public long payloadsCachedFrom(long end) {
         return Math.max(payloadsNeededFrom(), end - CACHED_TAIL_BYTES);

@@ -11,8 +11,8 @@ import io.mainstay.log.command.PartitionCommand.TransactionEnd;
 
 import org.jspecify.annotations.Nullable;
 
-/// The checks of a [CheckedAppend] that come before those of every append. They keep a batch or
-/// marker that was overtaken, as happens around a failover, from taking effect out of order.
+/// The checks of a [CheckedAppend] that precede those of every append. They stop a batch or marker
+/// that was overtaken, as happens around a failover, from taking effect out of order.
 final class ProducerChecks {
 
     private ProducerChecks() {}

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
-/// What a partition knows of a producer that numbers its records: its last batches, to tell what comes twice and what is missing, and where its open
-/// transaction began. The rules are those of Kafka's brokers.
+/// A partition's state for one idempotent producer: its latest batches, to detect duplicates and
+/// gaps, and the start of its open transaction. The rules are those of Kafka's brokers.
 final class ProducerState {
 
-    /// Producers have as many requests under way at most.
+    /// A producer has at most this many requests in flight.
     private static final int RETAINED_BATCHES = 5;
 
     static final short NO_EPOCH = -1;
@@ -21,7 +21,7 @@ final class ProducerState {
     final long id;
     short epoch = NO_EPOCH;
 
-    /// Group's time of its last batch.
+    /// The raft group's time at its last batch.
     long lastWriteMs;
 
     /// Offset of the first record of its open transaction, or -1.
@@ -44,7 +44,7 @@ final class ProducerState {
         this.id = id;
     }
 
-    /// The base offset of the same batch if it came before.
+    /// Returns the base offset of the original if this batch is a duplicate, otherwise `null`.
     @Nullable Long duplicateOf(BatchHeader header) {
         if (header.producerEpoch() == epoch) {
             for (Batch batch : recentBatches) {
@@ -62,7 +62,8 @@ final class ProducerState {
             return Order.FENCED;
         }
         if (header.producerEpoch() > epoch) {
-            // Nothing is known of a new producer: what it wrote before may be too old to be here.
+            // An unknown producer may start at any sequence number, because its earlier state may
+            // have expired.
             return epoch == NO_EPOCH || header.sequence() == 0 ? Order.NEXT : Order.GAP;
         }
         int next = recentBatches.isEmpty() ? 0 : BatchHeader.sequence(recentBatches.getLast().lastSequence, 1);
@@ -80,7 +81,7 @@ final class ProducerState {
         }
     }
 
-    /// A newer instance begins its numbers anew.
+    /// A new epoch restarts the sequence numbers.
     void updateEpoch(short newEpoch) {
         if (newEpoch != epoch) {
             epoch = newEpoch;

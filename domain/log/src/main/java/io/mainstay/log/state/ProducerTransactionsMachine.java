@@ -36,15 +36,16 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
 
-/// Producers with names, and how their transactions stand, in a raft group. Who tells the partitions how one ended is the leader's coordinator.
+/// Stores transactional ids and the state of their transactions in a raft group. The coordinator on
+/// the leader writes the transaction markers to the partitions.
 public final class ProducerTransactionsMachine implements StateMachine<ProducerTransactionCommand, Outcome> {
 
     private static final int FIRST_VERSION = 1;
 
-    /// Adds the previous producer id, the transaction number, the ending and the successor.
+    /// Adds the previous producer id, the transaction number, the end reason and the successor.
     private static final int SNAPSHOT_VERSION = 2;
 
-    /// A name that nobody used for so long is forgotten: Kafka's default.
+    /// A transactional id that is unused for this long expires; Kafka's default.
     private static final long TRANSACTIONAL_ID_EXPIRATION_MS = 7L * 24 * 60 * 60 * 1000;
 
     private static final long EXPIRATION_CHECK_INTERVAL_MS = 60L * 60 * 1000;
@@ -55,17 +56,17 @@ public final class ProducerTransactionsMachine implements StateMachine<ProducerT
     private final Map<Long, ProducerTransactionView> byId = new ConcurrentHashMap<>();
     private long lastExpirationCheckMs;
 
-    /// The producer with that name; `null` if there is none. Any thread.
+    /// Returns the state of a transactional id; `null` if it is unknown. Any thread.
     public @Nullable ProducerTransactionView producer(String name) {
         return views.get(name);
     }
 
-    /// The same by the producer's id.
+    /// Looks up the state by producer id.
     public @Nullable ProducerTransactionView producer(long id) {
         return byId.get(id);
     }
 
-    /// All of them. Any thread.
+    /// Returns the state of all transactional ids. Any thread.
     public Collection<ProducerTransactionView> producers() {
         return Collections.unmodifiableCollection(views.values());
     }

@@ -17,15 +17,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Quotas in `meta`. A reply is empty, or says why nothing was changed.
+/// Stores the client quotas in `meta`. A reply is empty on success, otherwise an error message.
 public final class QuotasMachine extends SmallSnapshotMachine<QuotaCommand, String> {
 
     private volatile QuotaSet view = QuotaSet.NONE;
 
-    /// What commands have made of the view since it was published; never changed once it is here.
+    /// The view to publish next. Each command replaces it instead of modifying it.
     private QuotaSet next = view;
 
-    /// After the last published command. Any thread.
+    /// Returns the quotas as of the last published command. Any thread.
     public QuotaSet view() {
         return view;
     }

@@ -16,7 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 
-/// How far share groups are with the partitions of a raft group. Answers whether the command was taken.
+/// Stores the progress of share groups in the partitions of one raft group. Replies whether the
+/// command was accepted.
 public final class SharesMachine extends SmallSnapshotMachine<ShareCommand, Boolean> {
 
     private final TreeMap<ShareGroupPartition, StoredProgress> table = new TreeMap<>();
@@ -26,17 +27,19 @@ public final class SharesMachine extends SmallSnapshotMachine<ShareCommand, Bool
 
     private record StoredProgress(int leaderEpoch, ShareProgress progress) {}
 
-    /// Told of each partition that something changed for, on the apply thread. Set before the group starts, or on that thread.
+    /// Sets the callback that receives the id of each partition whose progress changed, on the
+    /// apply thread. Set it before the raft group starts, or on that thread.
     public void listener(LongConsumer callback) {
         listener = callback;
     }
 
-    /// After the last published command; `null`: the group does not read that partition. Any thread.
+    /// Returns the progress as of the last published command; `null` if the group does not consume
+    /// that partition. Any thread.
     public @Nullable ShareProgress progress(ShareGroupPartition key) {
         return views.get(key);
     }
 
-    /// After the last published command. Any thread.
+    /// Returns all progress as of the last published command. Any thread.
     public Map<ShareGroupPartition, ShareProgress> all() {
         return Map.copyOf(views);
     }
@@ -57,7 +60,7 @@ public final class SharesMachine extends SmallSnapshotMachine<ShareCommand, Bool
         ShareProgress proposed = command.progress();
         boolean accepted =
                 switch (command.kind()) {
-                    // The same one again is no news.
+                    // A repeated epoch is a retry: it is accepted but changes nothing.
                     case INITIALIZE -> before == null || proposed.epoch() >= before.progress.epoch();
                     case UPDATE ->
                             before != null

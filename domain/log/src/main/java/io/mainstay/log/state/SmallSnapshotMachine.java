@@ -8,16 +8,16 @@ import io.mainstay.kernel.group.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// A machine with so little state that it goes into a snapshot in one piece.
+/// Base class for state machines whose state is small enough to be snapshotted in a single buffer.
 abstract class SmallSnapshotMachine<C, R> implements StateMachine<C, R> {
 
     private static final int SNAPSHOT_VERSION = 1;
     private static final int INITIAL_BUFFER_BYTES = 256;
 
-    /// The whole state, in a defined order.
+    /// Writes the whole state, in a deterministic order.
     abstract void write(FieldWriter out);
 
-    /// Replaces the state by one that [#write] wrote.
+    /// Replaces the state with one that [#write] wrote.
     abstract void read(FieldReader in);
 
     private ByteBuffer bytes() {

@@ -4,7 +4,8 @@ import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 
 import java.nio.ByteBuffer;
 
-/// Writes a snapshot as numbers of eight bytes, in pieces: a large state is never gathered in the heap.
+/// Writes a snapshot as 8-byte numbers through a small buffer, so that a large state is never held
+/// in the heap as a whole.
 final class SnapshotLongWriter {
 
     private static final int BUFFER_BYTES = 8 << 10;
@@ -23,7 +24,7 @@ final class SnapshotLongWriter {
         buffer.putLong(number);
     }
 
-    /// @param count how many of them, from the first on
+    /// @param count the number of leading elements to write
     void put(long[] numbers, int count) {
         for (int i = 0; i < count; i++) {
             put(numbers[i]);

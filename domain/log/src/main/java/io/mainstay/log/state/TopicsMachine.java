@@ -36,7 +36,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
-/// Topics in `meta`: what there is, with which settings, and which raft group holds which partition.
+/// Stores the topic metadata in `meta`: the topics, their settings, and the raft group that hosts
+/// each partition.
 public final class TopicsMachine implements StateMachine<TopicMetadataCommand, TopicChangeOutcome> {
 
     private static final int LEGACY_SNAPSHOT = 1;
@@ -51,17 +52,18 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     private boolean changed;
     private volatile TopicsView view = TopicsView.NONE;
 
-    /// @param slots which raft group a new partition is put into: state of `meta`, as it is at the command that is being applied
+    /// @param slots supplies the slot map that assigns new partitions to raft groups. It is state
+    ///     of `meta`, as of the command being applied
     public TopicsMachine(Supplier<SlotMap> slots) {
         this.slots = slots;
     }
 
-    /// The topics after the last published command. Any thread.
+    /// Returns the topics as of the last published command. Any thread.
     public TopicsView view() {
         return view;
     }
 
-    /// What would become of a command now. Any thread.
+    /// Returns the outcome that a command would have now, without applying it. Any thread.
     public TopicChangeOutcome dryRun(TopicMetadataCommand command) {
         TopicsMachine copy = new TopicsMachine(() -> new SlotMap(1));
         TopicsView current = view;
@@ -69,7 +71,8 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
         return copy.apply(0, 0, command).reply();
     }
 
-    /// Tells `listener` of each new view, on the apply thread, after readers see it. Not of the present one.
+    /// Notifies `listener` of each new view, on the apply thread, after readers can see it. The
+    /// current view is not delivered.
     public void onChange(Consumer<TopicsView> listener) {
         listeners.add(listener);
     }
@@ -145,7 +148,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                         Map.of()));
     }
 
-    /// Partitions of a topic follow each other in the slots, so that they lie in as many groups as there are.
+    /// A topic's partitions use consecutive slots, which spreads them over all raft groups.
     private List<Integer> assignRaftGroups(String topic, List<Integer> before, int partitions) {
         List<Integer> groups = new ArrayList<>(before);
         SlotMap map = slots.get();

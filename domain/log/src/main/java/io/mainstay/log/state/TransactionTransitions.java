@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The rules of Kafka's transaction protocol, versions 1 and 2 (KIP-890), as pure functions.
 ///
-/// In version 1 an epoch lasts for many transactions. In version 2 each end of a transaction bumps
-/// it, so the producer's retry of that end arrives with the
+/// In version 1 an epoch lasts for many transactions. In version 2 each commit or abort bumps it,
+/// so the producer's retry of that request arrives with the
 /// [previous][ProducerTransactionView#previous] epoch. A timeout bumps the epoch in both versions
-/// and keeps the previous one, so the same instance can abort and continue. An initialization by
-/// another instance forgets it.
+/// and keeps the previous one, so the same instance can abort and continue. Initialization by
+/// another instance clears the previous epoch.
 final class TransactionTransitions {
 
     /// The last epoch that a producer is given. Markers may carry the next one.
@@ -166,7 +166,7 @@ final class TransactionTransitions {
                 timeMs, commit, current.number() == 0 ? nextNumber(timeMs, current) : current.number(), reason);
     }
 
-    /// Follows the time, so numbers also increase after a restore from a backup.
+    /// Derived from the time, so that numbers also increase after a restore from a backup.
     private static long nextNumber(long timeMs, ProducerTransactionView current) {
         return Math.max(current.number() + 1, timeMs * NUMBERS_PER_MS);
     }

@@ -1,5 +1,5 @@
-/// What the commands do: [TopicsMachine] in `meta`, [PartitionsMachine] in each group that holds
-/// partitions.
+/// The state machines of this domain. Start with [TopicsMachine], which runs in `meta`, and
+/// [PartitionsMachine], which runs in each raft group that hosts partitions.
 @NullMarked
 package io.mainstay.log.state;
 

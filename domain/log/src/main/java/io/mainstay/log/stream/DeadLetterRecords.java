@@ -16,32 +16,34 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What the dead letter topic of a share group gets: records whose headers say where each was and why nobody gets it there any more. Source of the names: KIP-1191.
+/// Builds the records for a share group's dead letter topic. Their headers give the original
+/// location and the reason for dead-lettering. The header names are from KIP-1191.
 public final class DeadLetterRecords {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterRecords.class);
 
     private static final String PREFIX = "__dlq.errors.";
 
-    /// Of a record beside its key, its value and its headers; and of a header beside its name and value.
+    /// The overhead of a record beyond its key, value and headers, and of a header beyond its name
+    /// and value.
     private static final int RECORD_BYTES = 32;
 
     private static final int HEADER_BYTES = 10;
 
     private DeadLetterRecords() {}
 
-    /// Where the records were.
+    /// The share group and partition that the records came from.
     public record Origin(String group, String topic, int partition) {}
 
-    /// @param count how many of the records that were asked for are in it, one at least
+    /// @param count the number of requested records that the batch contains; at least one
     public record Batch(ByteBuffer bytes, int count) {}
 
-    /// Makes a batch of the first ones.
+    /// Builds a batch from as many leading records as fit.
     ///
-    /// @param dead in the order of their offsets
-    /// @param found the records as they were stored, from the first one on; none: only their
-    ///     headers are written
-    /// @param maxBytes of the batch: a record that is larger comes without its key and value
+    /// @param dead in offset order
+    /// @param found the original records, starting at the first dead one; if empty, only headers
+    ///     are written
+    /// @param maxBytes the batch size limit; a larger record is written without its key and value
     public static Batch of(
             Origin origin, List<DeadRecord> dead, StoredRecords found, long timeMs, int maxBytes) {
         Map<Long, Entry> originals = new HashMap<>();

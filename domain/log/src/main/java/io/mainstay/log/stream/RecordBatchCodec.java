@@ -24,16 +24,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Makes one batch of records, and takes batches apart.
+/// Encodes records as one batch, and decodes batches into records.
 final class RecordBatchCodec {
 
-    /// Of one record without its batch's compression: a small batch could unfold to anything.
+    /// The limit for one record after decompression, because a small batch can expand to any size.
     private static final int MAX_RECORD_BYTES = 64 << 20;
 
-    /// A read ends after so many bytes of records, since compressed batches may hold far more.
+    /// A read stops after this many bytes of records, because compressed batches may hold far more.
     private static final int MAX_READ_BYTES = 8 << 20;
 
-    /// Heap of a record beside its bytes.
+    /// The heap overhead of a record beyond its bytes.
     private static final int ENTRY_BYTES = 64;
 
     private RecordBatchCodec() {}
@@ -55,7 +55,7 @@ final class RecordBatchCodec {
                         .toArray(RecordHeader[]::new));
     }
 
-    /// Records from an offset on, without those of transactions that were given up.
+    /// The records from an offset on, excluding those of aborted transactions.
     ///
     /// @param next the offset to read next
     record Decoded(List<Entry> records, long next) {}
@@ -96,7 +96,7 @@ final class RecordBatchCodec {
         return false;
     }
 
-    /// Adds records while there is room, and returns the bytes that are left of it.
+    /// Adds records until `room` bytes are used, and returns the remaining bytes.
     private static long add(RecordBatch batch, long offset, long room, List<Entry> found) {
         long left = room;
         try (CloseableIterator<Record> each =

@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// [TopicRecordAccess] over [TopicStore]. A topic that an ACL is about is closed to streams, whose
-/// readers are not known here.
+/// Implements [TopicRecordAccess] on top of [TopicStore]. Streams cannot use a topic that has ACLs,
+/// because the identity of their clients is not known here.
 public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseable {
 
     private static final String RESTRICTED_MESSAGE =
@@ -34,10 +34,10 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
     private final AclStore acls;
     private final Set<String> internal;
 
-    /// Unfold records, which may take a while.
+    /// Decompress and parse records, which may be slow.
     private final WorkerPool workers;
 
-    /// @param internal topics of the node itself
+    /// @param internal the names of the node's internal topics
     public TopicStreamAdapter(TopicStore topicStore, AclStore acls, Set<String> internal, Threads threads) {
         this.topicStore = topicStore;
         this.acls = acls;
@@ -172,7 +172,7 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
         return switch (outcome) {
             case ReadOutcome.Found(PartitionOffsets range, var records, var aborted) -> {
                 if (records.bytes() == 0) {
-                    // Compaction left nothing up to there.
+                    // Compaction removed all records up to there.
                     yield new ReadResult(List.of(), Math.max(offset, range.stableEnd()), "");
                 }
                 RecordBatchCodec.Decoded read = RecordBatchCodec.decode(offset, records.copy(), aborted);

@@ -1,4 +1,5 @@
-/// Topics as AMQP's streams see them: records one by one, without batches, transactions and leaders.
+/// Exposes topics as AMQP streams: individual records, without batches, transactions or leaders.
+/// Also builds the dead letter records of share groups. Start with [TopicStreamAdapter].
 @NullMarked
 package io.mainstay.log.stream;
 

@@ -1,6 +1,7 @@
 package io.mainstay.log.view;
 
-/// A transaction that was given up: who reads committed records only leaves out those of `producerId` from `firstOffset` up to its end.
+/// An aborted transaction. `read_committed` consumers skip the records of `producerId` from
+/// `firstOffset` up to the abort marker.
 ///
-/// @param lastOffset of the batch that says so
+/// @param lastOffset the offset of the abort marker
 public record AbortedTransactionEntry(long producerId, long firstOffset, long lastOffset) {}

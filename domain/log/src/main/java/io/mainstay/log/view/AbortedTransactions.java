@@ -20,7 +20,7 @@ public final class AbortedTransactions extends AbstractList<AbortedTransactionEn
     private final int begin;
     private final int end;
 
-    /// No transaction spans more offsets, which bounds a search.
+    /// The largest offset span of any transaction, which bounds a search.
     private final long maxSpan;
 
     private AbortedTransactions(AbortedTransactionEntry[] shared, int begin, int end, long maxSpan) {

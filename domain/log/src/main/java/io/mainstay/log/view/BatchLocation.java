@@ -1,10 +1,10 @@
 package io.mainstay.log.view;
 
-/// Where a batch of records is, and what it is called.
+/// The offsets and storage address of a record batch.
 ///
-/// @param baseOffset of its first record
-/// @param lastOffset of its last one
-/// @param address among the bodies of the raft group
-/// @param maxTimestampMs the highest time of a record, Unix time in milliseconds
+/// @param baseOffset the offset of its first record
+/// @param lastOffset the offset of its last record
+/// @param address its address in the raft group's payload store
+/// @param maxTimestampMs the highest record timestamp, in Unix milliseconds
 public record BatchLocation(
         long baseOffset, long lastOffset, long address, int bytes, long maxTimestampMs) {}

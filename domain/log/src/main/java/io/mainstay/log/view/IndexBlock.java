@@ -4,22 +4,21 @@ import io.mainstay.kernel.blocks.BlockStore;
 
 import org.jspecify.annotations.Nullable;
 
-/// Batches of a partition that follow each other, in four longs each. Immutable; a full one may lie
-/// in a [BlockStore] and not in the heap.
+/// An index block for consecutive batches of a partition, with four longs per batch. Immutable. A
+/// full block may be stored in a [BlockStore] instead of the heap.
 ///
 /// ```
-/// baseOffset | address | bytes (high half), offset of the last record from the first (low half) | newestMs
+/// baseOffset | address | bytes (high half), last offset delta (low half) | maxTimestampMs
 /// ```
 ///
-/// @param firstOffset of its first batch that counts; there may be older ones in front of it, which
-///     readers pass over
-/// @param endOffset behind its last record
-/// @param firstAddress of its first batch; addresses rise
-/// @param maxTimestampMs the highest time of its records
-/// @param bytes of all its batches
-/// @param crc of the longs, which tells states of members apart
-/// @param handle in the store; 0: not there
-/// @param longs there may be more than are used; `null`: in the store only
+/// @param firstOffset the offset of its first valid batch; readers skip any older batches before it
+/// @param endOffset the offset after its last record
+/// @param firstAddress the address of its first batch; addresses increase
+/// @param maxTimestampMs the highest timestamp of its records
+/// @param bytes the size of all its batches
+/// @param crc the checksum of the longs, which detects diverging replicas
+/// @param handle its handle in the store; 0 if it is not stored there
+/// @param longs may be longer than needed; `null` if the block is only in the store
 public record IndexBlock(
         long firstOffset,
         long endOffset,
@@ -31,19 +30,20 @@ public record IndexBlock(
         long handle,
         long @Nullable [] longs) {
 
-    /// Batches in a full one: 32 KiB.
+    /// The number of batches in a full block, which then takes 32 KiB.
     public static final int MAX_BATCHES = 1024;
 
     public static final int LONGS_PER_BATCH = 4;
 
-    /// The longs; from the disk if they are not in the heap.
+    /// Returns the longs, from disk if they are not in the heap.
     ///
-    /// @throws RuntimeException if they are damaged, or gone because their records are
+    /// @throws RuntimeException if they are corrupt, or were deleted with their records
     public long[] read(BlockStore store) {
         return longs == null ? store.get(handle) : longs;
     }
 
-    /// The same without what lies before an offset at which a batch begins.
+    /// Returns this block with the batches before `offset` hidden. The offset must be a batch
+    /// boundary.
     public IndexBlock from(long offset) {
         return firstOffset >= offset
                 ? this
@@ -70,7 +70,7 @@ public record IndexBlock(
                 longs[at + 3]);
     }
 
-    /// The index of the batch that holds an offset, or would.
+    /// Returns the index of the batch that contains an offset, or would contain it.
     public static int find(long[] longs, int count, long offset) {
         int low = 0;
         int high = count - 1;

@@ -9,15 +9,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/// A partition at a moment. Immutable.
+/// An immutable snapshot of a partition.
 ///
-/// @param start the oldest offset that is kept
-/// @param end the one behind the newest record
-/// @param stableEnd no transaction is open before it
-/// @param compaction how far older records of a key were taken out
-/// @param epochs leader epoch and its first offset in turn, both rising
-/// @param full blocks of the index, oldest first
-/// @param tail the block behind them, which still grows; `null` if it is empty
+/// @param start the log start offset
+/// @param end the log end offset
+/// @param stableEnd the last stable offset: no transaction is open before it
+/// @param compaction the progress of compaction
+/// @param epochs pairs of a leader epoch and its first offset, both ascending
+/// @param full the full index blocks, oldest first
+/// @param tail the block after them, which is still being filled; `null` if it is empty
 public record PartitionView(
         long id,
         long start,
@@ -30,18 +30,19 @@ public record PartitionView(
         @Nullable IndexBlock tail,
         BlockStore store) {
 
-    /// Of all batches.
+    /// Returns the size of all batches.
     public long bytes() {
         return compaction.cleanBytes() + compaction.dirtyBytes();
     }
 
-    /// Whether [#batches] from an offset on needs no disk.
+    /// Whether [#batches] can serve an offset without reading the disk.
     public boolean isIndexedInHeap(long offset) {
         int block = blockOf(offset);
         return block == blockCount() || block(block).longs() != null;
     }
 
-    /// The block with the first batch that has records from an offset on: compaction leaves gaps. Behind the last one if there is none.
+    /// Returns the index of the first block with records at or after an offset; compaction leaves
+    /// gaps. Returns the block count if there is none.
     private int blockOf(long offset) {
         int found = floorBlock(offset);
         while (found < blockCount() && block(found).endOffset() <= offset) {
@@ -76,8 +77,9 @@ public record PartitionView(
         return index < full.length ? full[index] : Objects.requireNonNull(tail);
     }
 
-    /// The batches of one block from the one with `offset` on, up to `endBefore` and `maxBytes`;
-    /// the first one whatever its size. Reads from the disk unless [#isIndexedInHeap].
+    /// Returns the batches of one block, starting with the one that contains `offset`, limited by
+    /// `endBefore` and `maxBytes`. The first batch is returned whatever its size. Reads from disk
+    /// unless [#isIndexedInHeap].
     public List<BatchLocation> batches(long offset, long endBefore, int maxBytes) {
         List<BatchLocation> found = new ArrayList<>();
         int index = blockOf(offset);
@@ -102,12 +104,13 @@ public record PartitionView(
         return found;
     }
 
-    /// The first batch with a record of that time or later; `null` if there is none. May read from the disk.
+    /// Returns the first batch with a record at or after that time; `null` if there is none. May
+    /// read from disk.
     public @Nullable BatchLocation firstBatchSince(long timeMs) {
         return firstBatchSince(timeMs, start);
     }
 
-    /// As [#firstBatchSince(long)], among the batches that have an offset from `offset` on.
+    /// Like [#firstBatchSince(long)], but only among batches with records at or after `offset`.
     public @Nullable BatchLocation firstBatchSince(long timeMs, long offset) {
         long from = Math.max(start, offset);
         for (int b = 0; b < blockCount(); b++) {
@@ -127,14 +130,15 @@ public record PartitionView(
         return null;
     }
 
-    /// The batch with the newest time, of several the first; `null` if there is none. May read from the disk.
+    /// Returns the first batch with the highest timestamp; `null` if there is none. May read from
+    /// disk.
     public @Nullable BatchLocation batchWithMaxTimestamp() {
         long newest = Long.MIN_VALUE;
         for (int b = 0; b < blockCount(); b++) {
             newest = Math.max(newest, block(b).maxTimestampMs());
         }
         BatchLocation found = blockCount() == 0 ? null : firstBatchSince(newest);
-        // A block goes on telling the time of records that are gone.
+        // A block's max timestamp may belong to records that were deleted.
         return found == null && start < end ? scanForMaxTimestamp() : found;
     }
 
@@ -154,7 +158,7 @@ public record PartitionView(
         return newest;
     }
 
-    /// The newest batch, without the disk; `null` if there is none.
+    /// Returns the last batch without reading the disk; `null` if there is none.
     public @Nullable BatchLocation lastBatch() {
         IndexBlock block = tail != null || full.length == 0 ? tail : full[full.length - 1];
         return block == null || start == end || block.longs() == null
@@ -162,11 +166,11 @@ public record PartitionView(
                 : IndexBlock.location(block.longs(), block.count() - 1);
     }
 
-    /// Where records are cut off that are too old or too much: the offset that is to be the oldest
-    /// then. May read from the disk.
+    /// Returns the log start offset after applying the retention limits for age and size. May read
+    /// from disk.
     ///
-    /// @param cutoffMs older batches go; [Long#MIN_VALUE]: none for its age
-    /// @param retentionBytes at least so many stay; negative: all
+    /// @param cutoffMs older batches expire; [Long#MIN_VALUE] for no age limit
+    /// @param retentionBytes at least this many bytes are retained; negative for no size limit
     public long startAfterRetention(long cutoffMs, long retentionBytes) {
         long left = bytes();
         long newStart = start;
@@ -214,11 +218,11 @@ public record PartitionView(
 
     /// Returns the largest known epoch up to `epoch`, and the offset at which the next one starts.
     ///
-    /// Known are the epochs that have records left, and the current one. An epoch before all of
-    /// them ends at the start of the partition. Both values are -1 for an epoch that is negative
-    /// or has not begun, which clients take as a sign of truncation.
+    /// The known epochs are those that still have records, and the current one. An epoch before all
+    /// of them ends at the log start offset. Both values are -1 for an epoch that is negative or
+    /// has not begun, which clients interpret as truncation.
     ///
-    /// @param current the epoch of the leader
+    /// @param current the leader's epoch
     public long[] endOfEpoch(int epoch, int current) {
         if (epoch < 0 || epoch > current) {
             return new long[] {-1, -1};
@@ -237,7 +241,7 @@ public record PartitionView(
         return found;
     }
 
-    /// Transactions that were given up and have records between two offsets.
+    /// Returns the aborted transactions that have records between two offsets.
     public List<AbortedTransactionEntry> abortedBetween(long from, long to) {
         return aborted.between(from, to);
     }

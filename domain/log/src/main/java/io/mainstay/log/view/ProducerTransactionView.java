@@ -20,16 +20,16 @@ import java.util.TreeSet;
 ///
 /// @param name the transactional id
 /// @param producer the current id and epoch, which markers carry
-/// @param timeoutMs after which an open transaction is aborted
+/// @param timeoutMs the time after which an open transaction is aborted
 /// @param sinceMs the raft group's time at the last change of `state`
 /// @param partitions ids of the partitions that the transaction may write to
 /// @param groups partitions of `__consumer_offsets` that it may commit offsets to
 /// @param committed whether the last completed transaction was committed
 /// @param previous the id and epoch that the same instance had before the last epoch bump, with
 ///     which it may retry; [Producer#NONE] if the bump fenced that instance
-/// @param number of the latest transaction, increasing per producer; 0 if it was opened below
-///     format level 5
-/// @param endReason why the latest transaction ended
+/// @param number the number of the latest transaction, increasing per producer; 0 if it was opened
+///     below format level 5
+/// @param endReason the reason that the latest transaction ended
 /// @param successor replaces `producer` on completion because its epochs are exhausted, or
 ///     [Producer#NONE]
 public record ProducerTransactionView(
@@ -70,7 +70,8 @@ public record ProducerTransactionView(
                 Producer.NONE);
     }
 
-    /// Why a producer that is not the current one of a transactional id is rejected.
+    /// Returns the reason for rejecting a producer that is not the current one of a transactional
+    /// id.
     ///
     /// @param current `null` if the transactional id is unknown
     public static Reason rejection(@Nullable ProducerTransactionView current, Producer producer) {
@@ -133,7 +134,7 @@ public record ProducerTransactionView(
         return Collections.unmodifiableSet(all);
     }
 
-    /// Moves on to another id or epoch.
+    /// Switches to another producer id or epoch.
     public ProducerTransactionView withProducer(Producer current, Producer before, Producer next) {
         return new ProducerTransactionView(
                 name,
@@ -150,7 +151,7 @@ public record ProducerTransactionView(
                 next);
     }
 
-    /// Forgets that the last completed transaction was committed.
+    /// Clears the flag that the last completed transaction was committed.
     public ProducerTransactionView withoutCommit() {
         return new ProducerTransactionView(
                 name,
@@ -167,7 +168,7 @@ public record ProducerTransactionView(
                 successor);
     }
 
-    /// Fixes the outcome of the transaction. Its markers are still to be written.
+    /// Records the decision to commit or abort. The markers are still to be written.
     public ProducerTransactionView decided(long timeMs, boolean commit, long transactionNumber, EndReason reason) {
         return new ProducerTransactionView(
                 name,
@@ -184,7 +185,7 @@ public record ProducerTransactionView(
                 successor);
     }
 
-    /// All markers of the decided transaction are stored.
+    /// Completes the decided transaction, once all its markers are stored.
     public ProducerTransactionView completed(long timeMs) {
         return new ProducerTransactionView(
                 name,

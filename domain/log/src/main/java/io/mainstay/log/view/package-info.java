@@ -1,4 +1,5 @@
-/// What readers see of a partition. Immutable.
+/// Immutable views of partitions and transactions, published for readers on any thread. Start with
+/// [PartitionView].
 @NullMarked
 package io.mainstay.log.view;
 

@@ -64,7 +64,7 @@ class BatchValidatorTest {
         return MemoryRecords.withRecords(Compression.of(codec).build(), records).buffer();
     }
 
-    /// Returns a batch with a right header around any bytes.
+    /// Returns a batch with a valid header around arbitrary bytes.
     private static ByteBuffer around(CompressionType codec, int count, ByteBuffer payload) {
         ByteBuffer header =
                 batch(codec, new SimpleRecord(NOW, null, new byte[0])).limit(BatchHeader.BYTES);

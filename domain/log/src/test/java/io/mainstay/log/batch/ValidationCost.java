@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
 
-/// Prints what [BatchValidator] costs for each codec, in CPU time of the calling thread. The
+/// Prints the cost of [BatchValidator] for each codec, in CPU time of the calling thread. The
 /// results are in `docs/benchmarks.md`.
 public final class ValidationCost {
 

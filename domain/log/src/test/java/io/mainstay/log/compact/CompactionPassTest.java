@@ -34,7 +34,8 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 
-/// What passes of compaction leave for readers, with batches as Kafka's producers send them.
+/// Checks the records that consumers see after compaction passes, with batches in Kafka's producer
+/// format.
 class CompactionPassTest {
 
     private static final long PARTITION = 7;
@@ -47,7 +48,8 @@ class CompactionPassTest {
     private long applied;
     private long nowMs = 10_000;
 
-    /// What a reader of committed records should find at the end: the newest offset of each key, and its value.
+    /// The latest offset and value of a key, which a `read_committed` consumer must find at the
+    /// end.
     private record LatestValue(long offset, @Nullable String value) {}
 
     private final TreeMap<String, LatestValue> expected = new TreeMap<>();
@@ -132,7 +134,7 @@ class CompactionPassTest {
         return payload;
     }
 
-    /// All records from an offset on, as somebody reads them who asks for a few at a time.
+    /// Reads all records from an offset on, in small fetches.
     private TreeMap<Long, Record> read(long from) {
         TreeMap<Long, Record> found = new TreeMap<>();
         PartitionView view = view();
@@ -181,7 +183,7 @@ class CompactionPassTest {
             if (round % 4 == 3) {
                 restore();
             }
-            // A table for 40 keys makes several passes of what 60 keys need.
+            // An offset map for 40 keys needs several passes to compact 60 keys.
             compact(limitOffset(), random.nextBoolean() ? OFFSET_MAP_BYTES : 54 * 24);
             check();
         }

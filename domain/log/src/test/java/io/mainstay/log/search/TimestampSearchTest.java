@@ -80,7 +80,8 @@ class TimestampSearchTest {
         machine.publish(offset);
     }
 
-    /// @param withMaximum false: as release 0.2.0 stored the batches of Sarama
+    /// @param withMaximum false omits the max timestamp, as in the Sarama batches that release
+    ///     0.2.0 stored
     private void append(boolean withMaximum, long... timestamps) {
         SimpleRecord[] records =
                 Arrays.stream(timestamps)

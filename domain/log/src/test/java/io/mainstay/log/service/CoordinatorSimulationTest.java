@@ -35,10 +35,10 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /// Runs Kafka's group coordinator and the transaction coordinator on three nodes, under crashes,
-/// partitions, leader changes, rejected writes and full disks.
+/// network partitions, leader changes, rejected writes and full disks.
 ///
 /// - A fetched offset is never older than an acknowledged commit.
-/// - Offsets and records of a transaction count if it was committed, and only then.
+/// - A transaction's offsets and records are visible if and only if it was committed.
 /// - No transaction stays open in any partition.
 class CoordinatorSimulationTest {
 

@@ -26,7 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/// Batches that are read when they are sent are what the journal's checked read gives, whatever the disk does.
+/// Checks that lazily read batches equal the journal's verified read, under any disk fault.
 class LazyBatchesTest {
 
     private static final long PARTITION = 7;
@@ -111,7 +111,7 @@ class LazyBatchesTest {
                 view, locations.subList(from, BATCHES), journal, ByteBuffer.allocate(1 << 20));
     }
 
-    /// As a client gets them, through memory that others have used.
+    /// Copies the records as a client receives them, through a reused buffer.
     private static ByteBuffer sent(StoredRecords records) {
         byte[] used = new byte[records.bytes()];
         Arrays.fill(used, (byte) 0x5A);
@@ -121,7 +121,8 @@ class LazyBatchesTest {
         return sent.flip();
     }
 
-    /// Kafka's own reader finds these batches, and nothing but zeros is behind the head of the next.
+    /// Asserts that Kafka's own reader finds these batches, and that only zeros follow the header
+    /// of the next one.
     private void assertBatches(int from, int to, ByteBuffer sent) {
         List<BatchLocation> wanted = locations.subList(from, to);
         List<ByteBuffer> payloads =

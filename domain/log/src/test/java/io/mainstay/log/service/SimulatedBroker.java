@@ -33,8 +33,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/// One life of a node with the production coordinators of groups and transactions, whose threads
-/// are events of the simulation. Its raft groups reject the coordinators' writes now and then.
+/// One incarnation of a node with the production group and transaction coordinators, whose threads
+/// are simulation events. Its raft groups occasionally reject the coordinators' writes.
 final class SimulatedBroker {
 
     static final long MS = 1_000_000;
@@ -51,10 +51,11 @@ final class SimulatedBroker {
     private final Map<Integer, ProducerTransactionsMachine> producers = new TreeMap<>();
     private final boolean readsWithoutBarrier;
 
-    /// Why writes that need space are rejected at the moment.
+    /// The reason for which writes that need disk space are currently rejected.
     private ProposalOutcome.@Nullable Reason rejection;
 
-    /// @param readsWithoutBarrier plants a bug: a read does not ask whether the node still leads
+    /// @param readsWithoutBarrier plants a bug: reads do not confirm that the node is still the
+    ///     leader
     SimulatedBroker(SimHost host, boolean readsWithoutBarrier) {
         this.host = host;
         this.readsWithoutBarrier = readsWithoutBarrier;
@@ -115,7 +116,7 @@ final class SimulatedBroker {
         transactions = new TransactionCoordinator(platform, log, groups, topicStore::endTransaction);
     }
 
-    /// Rejects writes that need space for a while.
+    /// Rejects writes that need disk space, for the given time.
     void reject(ProposalOutcome.Reason reason, long nanos) {
         rejection = reason;
         host.schedule(nanos, () -> rejection = null);
@@ -148,7 +149,8 @@ final class SimulatedBroker {
                         });
     }
 
-    /// Runs periodic work as events. Readers of records, the only other threads, are not needed.
+    /// Runs periodic work as events. The only other threads are record readers, which are not
+    /// needed.
     private final class Tickers implements Threads {
         @Override
         public Handle start(String name, Runnable payload) {

@@ -34,13 +34,13 @@ final class SimulatedCluster {
     static final int PARTITIONS = 2;
     private static final long REQUEST_TIMEOUT = 400 * MS;
 
-    /// The latest life of each node.
+    /// The latest incarnation of each node.
     final TreeMap<Integer, SimulatedBroker> brokers = new TreeMap<>();
 
     private final SimHost clock;
     boolean healed;
 
-    /// @param clock any life of any node, for the time and the randomness of clients
+    /// @param clock any incarnation of any node; supplies time and randomness for the clients
     SimulatedCluster(SimHost clock) {
         this.clock = clock;
     }

@@ -40,7 +40,7 @@ final class SimulatedConsumerGroup {
         allowed.add(offset);
     }
 
-    /// From now on no fetch may return less.
+    /// From now on no fetch may return a lower offset.
     void onAcknowledged(long offset) {
         acknowledged = Math.max(acknowledged, offset);
         commits++;

@@ -76,7 +76,7 @@ final class SimulatedProducer {
         this.group = group;
     }
 
-    /// Starts a new instance, which fences the one before.
+    /// Starts a new instance, which fences the previous one.
     void initialize() {
         call(
                 broker -> broker.transactions.initProducer(name, TIMEOUT_MS, Producer.NONE),
@@ -246,7 +246,8 @@ final class SimulatedProducer {
         }
     }
 
-    /// Requests of a transaction that is never committed. They must not count with a later one.
+    /// Sends late requests of a transaction that is never committed. They must not become part of a
+    /// later one.
     private void sendLate(Transaction transaction) {
         int sequence = sequences[0];
         cluster.later(

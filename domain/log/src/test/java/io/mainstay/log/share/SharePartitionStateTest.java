@@ -116,7 +116,7 @@ class SharePartitionStateTest {
         assertThat(records.deadRecords(100)).containsExactly(rejected, spent);
         assertThat(records.nextFetchOffset(0)).isEqualTo(14);
 
-        // Who leads next knows them.
+        // The next leader loads the dead records.
         SharesMachine table = new SharesMachine();
         ShareGroupPartition key = new ShareGroupPartition("g", 7);
         write(table, Kind.INITIALIZE, key, new ShareProgress(1, 10, List.of()));
@@ -138,7 +138,8 @@ class SharePartitionStateTest {
         assertThat(records.progress().start()).isEqualTo(20);
     }
 
-    /// Members take, settle, return and go, and the leader changes: it knows what the table has, which went through the log.
+    /// Members acquire, acknowledge, release and leave, and the leader changes. A new leader knows
+    /// only the replicated state.
     @Test
     void noRecordIsLostOrRedeliveredAfterAcknowledgement() {
         for (int seed = 0; seed < 200; seed++) {
@@ -197,7 +198,7 @@ class SharePartitionStateTest {
                     }
                 }
             }
-            // Who had a record five times and never settled it has lost it.
+            // A record that was delivered five times without an acknowledgement is dropped.
             for (long i = 0; i < 50; i++) {
                 assertThat(done.contains(i) || deliveries.get(i) >= 5).isTrue();
             }
@@ -219,7 +220,7 @@ class SharePartitionStateTest {
         ShareGroupPartition key = new ShareGroupPartition("g", 7);
         write(table, Kind.INITIALIZE, key, new ShareProgress(1, 5, List.of()));
         write(table, Kind.UPDATE, key, new ShareProgress(1, 8, List.of()));
-        // Told twice.
+        // A retry of the same initialization.
         write(table, Kind.INITIALIZE, key, new ShareProgress(1, 5, List.of()));
         assertThat(table.progress(key).start()).isEqualTo(8);
 

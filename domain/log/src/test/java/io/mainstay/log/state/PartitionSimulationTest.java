@@ -21,7 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Partitions, consumer groups and transactions on three voters under every fault: members agree after each command, snapshots included.
+/// Runs partitions, consumer groups and transactions on three voters under every fault. The
+/// replicas must agree after each command, including across snapshots.
 class PartitionSimulationTest {
 
     @Test

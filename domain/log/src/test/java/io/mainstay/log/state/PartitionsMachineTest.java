@@ -26,13 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// What the commands do to a partition.
+/// Checks the effect of each command on a partition.
 class PartitionsMachineTest {
 
     private static final long PARTITION = 7;
     private static final int LEVEL = PartitionCommandCodec.LEVEL;
 
-    /// Keeps blocks as a disk would, so that the way there and back is taken.
+    /// Stores blocks as a disk would, so that offloading and reloading are exercised.
     private static final class InMemoryBlockStore implements BlockStore {
         private final Map<Long, long[]> blocks = new HashMap<>();
 

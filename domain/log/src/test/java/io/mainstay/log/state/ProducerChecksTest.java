@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
 
-/// Batches and markers that were overtaken, of a producer whose epoch stays the same.
+/// Checks overtaken batches and markers of a producer whose epoch does not change.
 class ProducerChecksTest {
 
     private static final long PARTITION = 1;

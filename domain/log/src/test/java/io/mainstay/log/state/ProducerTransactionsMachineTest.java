@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Objects;
 
-/// How a producer's transaction goes from state to state.
+/// Checks the state transitions of a producer's transaction.
 class ProducerTransactionsMachineTest {
 
     private static final String NAME = "payments";
@@ -70,7 +70,7 @@ class ProducerTransactionsMachineTest {
         apply(new Ended(NAME, at(0)));
 
         assertThat(state()).isEqualTo(State.EMPTY);
-        // Whoever asks again, as the answer was lost, hears the same.
+        // A retry after a lost response gets the same result.
         assertThat(apply(new End(NAME, at(0), true, false))).isEqualTo(new Done(at(0)));
         assertThat(add(at(0))).isEqualTo(new Done(at(0)));
     }

@@ -40,7 +40,8 @@ class QuotasMachineTest {
         return new EffectiveQuota(new QuotaEntity(user, client), rate);
     }
 
-    /// Each step is nearer than those before it, in the order that Kafka documents.
+    /// Each step sets a more specific quota than the ones before, in Kafka's documented order of
+    /// precedence.
     @Test
     void mostSpecificQuotaApplies() {
         assertThat(resolve("ann", "app")).isNull();

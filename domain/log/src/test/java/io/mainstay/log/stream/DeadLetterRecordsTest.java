@@ -98,7 +98,7 @@ class DeadLetterRecordsTest {
 
     @Test
     void originalRecordAndHeadersAreCopiedUnlessTooLarge() {
-        // The fourth one lies in a batch that was not read.
+        // The fourth record is in a batch that was not read.
         Batch batch = DeadLetterRecords.of(ORIGIN, dead(0, 4), found(), 5, MAX_BYTES);
 
         List<Entry> letters = records(batch);

@@ -8,32 +8,34 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The connections that heads hold on this node, and those of others, for people who look. Thread-safe. Those of a virtual host that is deleted are closed.
+/// Lists the client connections of this node and of other nodes, for management and monitoring.
+/// Connections to a deleted virtual host are closed. Thread-safe.
 public interface ClientConnections {
 
     void onOpened(ClientConnection connection);
 
     void onClosed(ClientConnection connection);
 
-    /// The connection of that id; `null` if there is none.
+    /// Returns the connection with this id, or `null` if there is none.
     @Nullable ClientConnection connection(String id);
 
-    /// Those of this node, in the order in which they were opened.
+    /// Returns this node's connections, in the order in which they were opened.
     Collection<ClientConnection> connections();
 
-    /// Those of all nodes: this one's, then those of others as they were when they answered. A node that does not answer within two seconds is left out. Completes on any
-    /// thread, at once on a node without others.
+    /// Returns the connections of all nodes: the local ones first, then those that the other nodes
+    /// reported. A node that does not respond within two seconds is omitted. Completes on any
+    /// thread, and immediately on a single node.
     default CompletableFuture<List<ClientConnection>> clusterConnections() {
         return CompletableFuture.completedFuture(List.copyOf(connections()));
     }
 
-    /// One connection of a client. Thread-safe; what it tells may be a moment old.
+    /// A client connection. Thread-safe; the values that it returns may be slightly stale.
     interface ClientConnection {
 
-        /// Unique in the cluster's life; owner of the connection's exclusive queues.
+        /// Unique for the lifetime of the cluster. Identifies the owner of exclusive queues.
         String id();
 
-        /// Name of the node to which it is; empty: this one.
+        /// The name of the node that the client is connected to; empty for this node.
         default String node() {
             return "";
         }
@@ -42,16 +44,18 @@ public interface ClientConnections {
 
         List<ChannelInfo> channels();
 
-        /// Closes it with the protocol's words for "closed by an operator" and `reason`. Returns at once, and never throws: any thread may call it.
+        /// Closes the connection with the protocol's "closed by an operator" error and `reason`.
+        /// Returns immediately, never throws, and may be called from any thread.
         void close(String reason);
 
-        /// Closes one of its channels with the protocol's words for "closed by an operator" and `reason`; nothing happens if it is not open (any
-        /// more).
+        /// Closes one channel with the protocol's "closed by an operator" error and `reason`. Does
+        /// nothing if the channel is not open.
         void closeChannel(int number, String reason);
     }
 
-    /// @param name as RabbitMQ names it: `127.0.0.1:40000 -> 127.0.0.1:5672`
-    /// @param state `running`, `flow` (its publishes wait a moment for consumers), `blocked` (they wait for memory or disk), `closing`
+    /// @param name in RabbitMQ's format: `127.0.0.1:40000 -> 127.0.0.1:5672`
+    /// @param state `running`, `flow` (publishing is briefly throttled so that consumers catch up),
+    ///     `blocked` (by a memory or disk alarm) or `closing`
     record ConnectionInfo(
             String name,
             String user,
@@ -72,7 +76,7 @@ public interface ClientConnections {
             long bytesIn,
             long bytesOut) {}
 
-    /// @param name connection's name with ` (number)`
+    /// @param name the connection's name followed by ` (number)`
     record ChannelInfo(
             String name,
             int number,
@@ -88,8 +92,8 @@ public interface ClientConnections {
             long acked,
             List<ConsumerInfo> consumers) {}
 
-    /// @param active false while another one of a queue with a single active consumer is served
-    /// @param nextOffset of a reader of a stream, the offset that it is given next; otherwise -1
+    /// @param active false while another consumer is the queue's single active consumer
+    /// @param nextOffset the next offset to deliver to a stream consumer; -1 for other consumers
     record ConsumerInfo(
             String tag,
             String queue,
@@ -100,11 +104,12 @@ public interface ClientConnections {
             long nextOffset,
             FieldTable arguments) {
 
-        /// How many messages of the stream it was not given yet.
+        /// Returns the number of messages in the stream that were not yet delivered to this
+        /// consumer.
         ///
-        /// @param stream numbers of the queue that it reads
+        /// @param stream the stats of the stream that it consumes
         public long lag(QueueStats stream) {
-            // What was let go meanwhile does not wait for it any more.
+            // Messages that retention has already removed do not count as lag.
             return Math.clamp(stream.end() - nextOffset, 0, stream.ready());
         }
     }

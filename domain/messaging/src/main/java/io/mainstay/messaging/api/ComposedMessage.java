@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// A message that a head composed itself, as a call of an administrative API asked for it.
+/// A message that a head builds itself, for example to publish it through a management API.
 ///
-/// @param ttlMs of the message itself; -1: none
-/// @param publishId `null`: its publisher does not number its messages
+/// @param ttlMs the per-message TTL, or -1 for none
+/// @param publishId the deduplication id, or `null` if the publisher does not number its messages
 public record ComposedMessage(
         String exchange,
         String routingKey,
@@ -23,10 +23,11 @@ public record ComposedMessage(
         @Nullable PublishId publishId)
         implements OutgoingMessage, RoutedMessage {
 
-    /// Bytes of properties, headers among them, that a message may have: what fits the one frame of RabbitMQ's usual size, 128 KiB, in which clients get them.
+    /// The maximum size of a message's properties, including headers. Clients receive them in one
+    /// frame, and RabbitMQ's default frame size is 128 KiB.
     public static final int MAX_PROPERTIES_BYTES = 131_052;
 
-    /// Milliseconds that a message may live at most: RabbitMQ's bound.
+    /// The maximum per-message TTL, as in RabbitMQ.
     public static final long MAX_TTL_MS = 0xffff_ffffL;
 
     @Override

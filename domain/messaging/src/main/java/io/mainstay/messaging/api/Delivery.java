@@ -2,9 +2,9 @@ package io.mainstay.messaging.api;
 
 import io.mainstay.messaging.message.StoredMessage;
 
-/// One message on its way to a consumer.
+/// A message delivered to a consumer.
 ///
-/// @param sequence its number in the queue (of a stream: its offset)
-/// @param redelivered it may have been delivered before
-/// @param returns how often it came back before, for `x-delivery-count`
+/// @param sequence the message's sequence number in the queue, or its offset in a stream
+/// @param redelivered whether the message may have been delivered before
+/// @param returns how many times the message was requeued, for `x-delivery-count`
 public record Delivery(long sequence, boolean redelivered, int returns, StoredMessage message) {}

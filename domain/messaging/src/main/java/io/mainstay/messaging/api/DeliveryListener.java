@@ -1,30 +1,33 @@
 package io.mainstay.messaging.api;
 
-/// Hears what a subscription brings, on the event loop.
+/// Receives the deliveries and lifecycle events of a subscription, on the event loop.
 public interface DeliveryListener {
 
-    /// Deliveries come from now on.
+    /// Called when the subscription is established. Deliveries follow.
     void onSubscribed(QueueConsumer consumer);
 
-    /// Nothing comes; the subscription does not exist.
+    /// Called when the subscription is rejected. No deliveries follow.
     void onRejected(QueueConsumer consumer, TopologyOutcome.Reason reason, String message);
 
-    /// A message. Its bytes may be kept, but not changed.
+    /// Delivers a message. The listener may retain its bytes but must not modify them.
     void onDelivery(QueueConsumer consumer, Delivery delivery);
 
-    /// A round of deliveries is over: flush.
+    /// Marks the end of a batch of deliveries, so that the listener can flush.
     void onDeliveryBatchEnd();
 
-    /// The subscription ended without being cancelled by its owner: the queue was deleted.
+    /// Called when the server cancels the subscription because the queue was deleted.
     void onCancelled(QueueConsumer consumer, String reason);
 
-    /// The subscription ended since this node does not lead the queue any more, or its raft group is out of service.
+    /// Called when the subscription ends because this node no longer leads the queue, or the
+    /// queue's raft group is out of service.
     default void onQueueUnavailable(QueueConsumer consumer, String reason) {
         onCancelled(consumer, reason);
     }
 
-    /// A delivery was not settled in time. It is still in hand: the listener ends the consumer and gives back what it holds, or is told again after as long.
+    /// Called when a delivery is not settled in time. The delivery remains unacked. The listener
+    /// should close the consumer and requeue its messages; otherwise it is called again after the
+    /// same timeout.
     ///
-    /// @param timeoutMs the time that it had
+    /// @param timeoutMs the timeout that expired
     void onAckTimeout(QueueConsumer consumer, long sequence, long timeoutMs);
 }

@@ -4,10 +4,11 @@ import io.mainstay.messaging.message.StoredMessage;
 
 import java.util.function.Consumer;
 
-/// Direct replies to clients of other nodes. No queue is involved, so their names say where they go. Thread-safe; nothing blocks.
+/// Forwards direct reply-to messages to clients on other nodes. No queue is involved, so the
+/// reply-to name identifies the destination. Thread-safe and non-blocking.
 public interface DirectReplyForwarder {
 
-    /// Of a node without others.
+    /// The no-op forwarder of a single node.
     DirectReplyForwarder NONE =
             new DirectReplyForwarder() {
                 @Override
@@ -27,19 +28,19 @@ public interface DirectReplyForwarder {
                 }
             };
 
-    /// The number of this node among those of its cluster.
+    /// Returns this node's id in the cluster.
     int localNodeId();
 
-    /// Says who takes replies for clients of this node. Once.
+    /// Registers the receiver of replies for this node's clients. Call it once.
     void registerReceiver(LocalReplyReceiver receivers);
 
-    /// Passes a reply on. It is lost if the node or the client is gone.
+    /// Forwards a reply. The reply is lost if the node is down or the client has disconnected.
     void forward(int node, String name, StoredMessage message);
 
-    /// Tells whether somebody waits for replies under that name, on any thread.
+    /// Checks whether `node` has a consumer for this reply-to name. Calls `done` on any thread.
     void checkConsumer(int node, String name, Consumer<Boolean> done);
 
-    /// Who waits for replies at a node. Any thread.
+    /// Delivers forwarded replies to this node's consumers. Called on any thread.
     interface LocalReplyReceiver {
         boolean hasConsumer(String name);
 

@@ -4,13 +4,15 @@ import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
 
-/// An exchange.
+/// An immutable view of an exchange.
 ///
-/// @param type as declared, `direct` or `x-delayed-message`
-/// @param routing how it routes: of a delayed exchange the type that it was declared to stand for
-/// @param delayQueue where messages with a header `x-delay` wait before they are routed; `null` if they do not
-/// @param alternate where messages go that no binding takes, by argument or policy; empty: nowhere
-/// @param policy name of the policy in effect, empty: none
+/// @param type the declared type, such as `direct` or `x-delayed-message`
+/// @param routing the routing algorithm; for a delayed exchange, that of its `x-delayed-type`
+/// @param delayQueue holds messages with an `x-delay` header until they are routed; `null` if this
+///     is not a delayed exchange
+/// @param alternate the alternate exchange for unroutable messages, set by argument or policy;
+///     empty if none
+/// @param policy the name of the effective policy; empty if none
 public record ExchangeView(
         String vhost,
         String name,
@@ -24,12 +26,12 @@ public record ExchangeView(
         String alternate,
         String policy) {
 
-    /// Whether messages may wait.
+    /// Whether this is a delayed exchange.
     public boolean isDelayed() {
         return delayQueue != null;
     }
 
-    /// How bindings are chosen.
+    /// The algorithm that selects the matching bindings.
     public enum Routing {
         DIRECT,
         FANOUT,

@@ -2,11 +2,14 @@ package io.mainstay.messaging.api;
 
 import java.util.function.Consumer;
 
-/// Messages whose publisher has not decided yet whether they are to be sent. Nobody gets them before; a publisher that says nothing is asked. Thread-safe; nothing blocks, and `done` is
-/// called once, on any thread.
+/// Stores half messages: messages that the publisher has not yet committed or rolled back.
+/// Consumers do not see them before the commit. If the publisher does not decide, the server sends
+/// it a check-back request.
+///
+/// Thread-safe and non-blocking. Each `done` callback is called once, on any thread.
 public interface HalfMessageStore {
 
-    /// For a node without transactions.
+    /// The implementation for a node without transactions.
     HalfMessageStore NONE =
             new HalfMessageStore() {
                 @Override
@@ -20,17 +23,18 @@ public interface HalfMessageStore {
                 }
             };
 
-    /// Of a message with its properties, in bytes: it waits in memory.
+    /// The maximum size of a half message with its properties. Half messages are kept in memory.
     int MAX_BYTES = 512 << 10;
 
-    /// @param id names it in the whole cluster
-    /// @param user who publishes
-    /// @param checkQueue the queue in which the publisher's group is asked
+    /// @param id unique in the cluster
+    /// @param user the publishing user
+    /// @param checkQueue the queue that receives check-back requests for the publisher's group
     record PreparedMessage(String id, String vhost, String user, String checkQueue, ComposedMessage message) {}
 
-    /// @param done whether it is kept, durably
+    /// @param done receives true if the message is stored durably
     void prepare(PreparedMessage prepared, Consumer<Boolean> done);
 
-    /// @param done whether that is decided, durably: not if there is no such message here, or it was decided otherwise
+    /// @param done receives true if the decision is durable; false if the message is unknown here
+    ///     or already has the opposite decision
     void resolve(String id, boolean send, Consumer<Boolean> done);
 }

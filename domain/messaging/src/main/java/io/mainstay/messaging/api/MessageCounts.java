@@ -1,10 +1,11 @@
 package io.mainstay.messaging.api;
 
-/// What went through the queues of a node since it started, those that are gone by now among them. No number ever goes down.
+/// Cumulative message counters of a node's queues since it started, including deleted queues. No
+/// counter ever decreases.
 ///
-/// @param published copies of messages that queues took
-/// @param acked with what need not be acknowledged
-/// @param duplicates which a queue had and did not take again
+/// @param published messages enqueued, counted once per queue
+/// @param acked includes auto-acked deliveries
+/// @param duplicates messages that a queue dropped as duplicates
 /// @param deliveredNoAck, got, gotNoAck, getEmpty see [QueueDetails]
 public record MessageCounts(
         long published,
@@ -37,7 +38,7 @@ public record MessageCounts(
         return acked - deliveredNoAck - gotNoAck;
     }
 
-    /// Deliveries to consumers who acknowledge.
+    /// Deliveries to consumers in manual-ack mode.
     public long deliveredWithManualAck() {
         return delivered - deliveredNoAck - got - gotNoAck;
     }

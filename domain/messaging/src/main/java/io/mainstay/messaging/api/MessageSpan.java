@@ -1,42 +1,44 @@
 package io.mainstay.messaging.api;
 
-/// The span of one step of a traced message, until it ends; what comes after the end does nothing. Thread-safe, and never blocks.
+/// The tracing span of one step in a message's life. Calls after the span has ended are ignored.
+/// Thread-safe and non-blocking.
 public interface MessageSpan {
 
-    /// Of a publish: how many queues the message goes to.
+    /// Records the number of queues that a published message was routed to.
     void recordQueueCount(int queues);
 
     void end(Outcome outcome);
 
-    /// Ends it as an error.
+    /// Ends the span with an error.
     ///
-    /// @param type short and of few kinds, as `NOT_FOUND`
-    /// @param message for people
+    /// @param type a short, low-cardinality error type such as `NOT_FOUND`
+    /// @param message a human-readable description
     void fail(String type, String message);
 
-    /// How a step ends that is no error.
+    /// The outcome of a step that did not fail.
     enum Outcome {
-        /// A publish: in every queue, as durable as it asked for.
+        /// Publish: stored in every target queue, with the requested durability.
         CONFIRMED("confirmed"),
-        /// A publish: no queue takes it, and its publisher was not told.
+        /// Publish: routed to no queue, and dropped without notifying the publisher.
         UNROUTABLE("unroutable"),
-        /// A publish: no queue takes it, and its publisher was told (`mandatory`).
+        /// Publish: routed to no queue, and returned to the publisher (`mandatory`).
         RETURNED("returned"),
-        /// A publish: given to the channel that waits for a direct reply.
+        /// Publish: passed to the channel that waits for a direct reply.
         REPLIED("replied"),
-        /// A publish: its transaction was rolled back.
+        /// Publish: the transaction was rolled back.
         ROLLED_BACK("rolled_back"),
-        /// A delivery: acknowledged by the consumer.
+        /// Delivery: acked by the consumer.
         ACKED("acked"),
-        /// A delivery: settled as it was handed out.
+        /// Delivery: acked automatically when it was sent.
         AUTO_ACKED("auto_acked"),
-        /// A delivery: back in its queue, by the consumer or because its channel ended. A queue with a delivery limit may let it die then.
+        /// Delivery: requeued by the consumer, or because its channel closed. A queue with a
+        /// delivery limit may then dead-letter the message.
         REQUEUED("requeued"),
-        /// A delivery: refused by the consumer, and gone or dead-lettered.
+        /// Delivery: rejected by the consumer, then dropped or dead-lettered.
         REJECTED("rejected"),
-        /// A dead message: in every queue that the dead letter exchange led to.
+        /// Dead letter: stored in every queue that the dead letter exchange routed it to.
         DEAD_LETTERED("dead_lettered"),
-        /// A dead message: nothing took it.
+        /// Dead letter: no queue accepted it.
         DROPPED("dropped");
 
         private final String label;
@@ -45,7 +47,7 @@ public interface MessageSpan {
             this.label = label;
         }
 
-        /// As traces say it.
+        /// The value that appears in traces.
         public String label() {
             return label;
         }

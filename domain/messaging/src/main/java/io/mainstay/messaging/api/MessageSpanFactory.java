@@ -4,25 +4,27 @@ import io.mainstay.messaging.message.StoredMessage;
 
 import org.jspecify.annotations.Nullable;
 
-/// Makes spans of what the node does with messages. Whether a message is traced is said by its header `traceparent`, and by the node's own rate for messages without
-/// one; the message itself stays as it is. Thread-safe; never blocks, never throws for what a message says.
+/// Creates tracing spans for messages. The `traceparent` header decides whether a message is
+/// traced; without that header, the node's sampling rate decides. The message is never modified.
+///
+/// Thread-safe and non-blocking. Never throws because of a message's content.
 public interface MessageSpanFactory {
 
-    /// A client publishes.
+    /// Starts the span of a client's publish.
     ///
-    /// @return `null`: not traced
+    /// @return `null` if the message is not traced
     @Nullable MessageSpan startPublish(String vhost, OutgoingMessage message);
 
-    /// A message is handed out. Its span ends when it is settled.
+    /// Starts the span of a delivery. The span ends when the delivery is settled.
     ///
-    /// @param method `deliver`, or `get` for one that was asked for
+    /// @param method `deliver`, or `get` for a message fetched with `basic.get`
     /// @param tag the channel's delivery tag
-    /// @return `null`: not traced
+    /// @return `null` if the message is not traced
     @Nullable MessageSpan startDelivery(QueueView queue, Delivery delivery, String method, long tag);
 
-    /// A message dies in its queue.
+    /// Starts the span of a message that is being dead-lettered.
     ///
-    /// @param reason in the words of RabbitMQ's `x-death`
-    /// @return `null`: not traced
+    /// @param reason the reason as it appears in RabbitMQ's `x-death` header
+    /// @return `null` if the message is not traced
     @Nullable MessageSpan startDeadLetter(QueueView queue, StoredMessage message, String reason);
 }

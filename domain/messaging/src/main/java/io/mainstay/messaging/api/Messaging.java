@@ -5,45 +5,53 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
-/// The door of messaging. Thread-safe.
+/// The entry point of the messaging domain. Thread-safe.
 public interface Messaging {
 
     /// Virtual hosts, exchanges, queues, bindings, permissions and policies.
     Topology topology();
 
-    /// Who is connected to this node.
+    /// The client connections of this node.
     ClientConnections clients();
 
-    /// What heads count of their clients.
+    /// The counters of client traffic, which the heads update.
     TrafficCounters traffic();
 
-    /// Opens the way to queues for one connection.
+    /// Opens a queue session for one connection.
     ///
-    /// @param executor the connection's event loop: every callback of the session runs on it, and every call comes from it
-    /// @param name the connection, for logs
+    /// @param executor the connection's event loop; all calls to the session and all its callbacks
+    ///     run on it
+    /// @param name the connection's name, for logs
     QueueSession openSession(Executor executor, String name);
 
-    /// What is known of a queue's messages and consumers at the end of the last round, or [QueueStats#NONE]. One volatile read: what was done
-    /// a moment ago may be missing; [QueueSession#inspect] is exact.
+    /// Returns a queue's stats as of the end of the last dispatch iteration, or [QueueStats#NONE].
+    /// This is one volatile read and may miss the latest operations; [QueueSession#inspect] is
+    /// exact.
     QueueStats stats(QueueView queue);
 
-    /// What went through queues of each type, as old as [#stats]; a type without queues may be missing.
+    /// Returns the message counters by queue type, as fresh as [#stats]. A type without queues may
+    /// be absent.
     Map<QueueView.Type, MessageCounts> counts();
 
-    /// Whether this node leads the raft group of the queue: otherwise nobody can ask anything of it, and its [#stats] are those that it had. One volatile read.
+    /// Whether the queue's raft group is led by this node or by a reachable one. Otherwise the
+    /// queue serves no requests, and [#stats] returns its last known values. A cheap, non-blocking
+    /// read.
     boolean isAvailable(QueueView queue);
 
-    /// Where a queue is; `null`: on this node only, or this node does not know. Names are those of the cluster's nodes.
+    /// Returns the names of the nodes that host a queue, or `null` if the queue is on this node
+    /// only or its placement is unknown.
     default @Nullable QueuePlacement placement(QueueView queue) {
         return null;
     }
 
-    /// The way of direct replies to clients of other nodes. The same during the life of the node.
+    /// Returns the forwarder of direct replies to clients on other nodes. It is the same for the
+    /// node's lifetime.
     default DirectReplyForwarder replyForwarder() {
         return DirectReplyForwarder.NONE;
     }
 
-    /// Who makes spans of messages; `null`: nothing is traced. The same during the life of the node.
+    /// Returns the message tracer, or `null` if tracing is off. It is the same for the node's
+    /// lifetime.
     default @Nullable MessageSpanFactory tracer() {
         return null;
     }

@@ -6,14 +6,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// A message that is to be published, before it is encoded.
+/// A message to publish, before it is encoded for storage.
 public interface OutgoingMessage {
 
     String exchange();
 
     String routingKey();
 
-    /// AMQP's property flags and values as they stand in a content header (class id, weight and size not among them).
+    /// AMQP's property flags and values, encoded as in a content header but without class id,
+    /// weight and body size.
     ByteBuffer properties();
 
     int bodyBytes();
@@ -21,7 +22,7 @@ public interface OutgoingMessage {
     /// Writes the whole body.
     void copyBody(ByteBuffer target);
 
-    /// Of the message itself; -1: none.
+    /// The per-message TTL, or -1 for none.
     long ttlMs();
 
     /// 0 to 255.
@@ -29,9 +30,10 @@ public interface OutgoingMessage {
 
     boolean persistent();
 
-    /// Milliseconds that it waits at a delayed exchange, from the header `x-delay`; 0: it does not wait.
+    /// The delay at a delayed exchange, from the `x-delay` header; 0 for no delay.
     long delayMs();
 
-    /// Who published it as what, if its publisher numbers its messages: then a queue takes it once.
+    /// The deduplication id, if the publisher numbers its messages. A queue accepts each id only
+    /// once.
     @Nullable PublishId publishId();
 }

@@ -1,22 +1,22 @@
 package io.mainstay.messaging.api;
 
-/// Whether publishers must wait, because disk or memory are short. Thread-safe.
+/// The resource alarm that blocks publishers when disk space or memory is low. Thread-safe.
 public interface PublishAlarm {
 
     boolean isBlocked();
 
-    /// What clients are told, such as `low on disk`.
+    /// The reason reported to clients, such as `low on disk`.
     String reason();
 
-    /// `listener` runs on any thread after each change.
+    /// Registers a listener that runs on any thread after each change.
     void addListener(Runnable listener);
 
-    /// The reason if publishers must wait, otherwise nothing.
+    /// Returns the reason if publishers are blocked, otherwise an empty string.
     default String activeReason() {
         return isBlocked() ? reason() : "";
     }
 
-    /// Never rings.
+    /// Returns an alarm that is never raised.
     static PublishAlarm never() {
         return new PublishAlarm() {
             @Override

@@ -7,27 +7,32 @@ public interface QueueConsumer {
 
     QueueView queue();
 
-    /// Of a reader of a stream: the offset that it is given next. -1 for other consumers, and until the subscription has begun. Any thread; a moment old.
+    /// The next offset to deliver to a stream consumer; -1 for other consumers, and until the
+    /// subscription is established. May be called from any thread, and may be slightly stale.
     long nextOffset();
 
-    /// Settles the deliveries of this consumer from `first` to `last` that are in hand and that its listener was told of; others in between are not touched.
-    /// A sequence that is not in hand is ignored: the head keeps the books of its delivery tags.
+    /// Settles this consumer's unacked deliveries from `first` to `last` that its listener has
+    /// already received. Other messages in the range are unaffected. A sequence that is not unacked
+    /// is ignored, because the head validates delivery tags.
     void settle(long first, long last, Settlement settlement);
 
-    /// Settles several ranges together: what is returned is in its place before any of it is delivered again.
+    /// Settles several ranges in one step: all requeued messages are back in position before any of
+    /// them is redelivered.
     ///
-    /// @param ranges first and last sequence of each
+    /// @param ranges the first and last sequence of each range
     void settle(long[] ranges, Settlement settlement);
 
-    /// The window that was given with the subscription has room again.
+    /// Signals that the subscription's delivery window has capacity again.
     void onWindowOpened();
 
-    /// As [#onWindowOpened], before others hear of the room.
+    /// Like [#onWindowOpened], but lets this consumer use the capacity before other consumers are
+    /// notified.
     ///
-    /// @param then runs on the event loop when this consumer has taken room for what waits for it,
-    ///     or will not do so at once
+    /// @param then runs on the event loop once this consumer has acquired capacity for its waiting
+    ///     messages, or cannot do so immediately
     void claimWindowCredit(Runnable then);
 
-    /// Ends the subscription; what is in hand stays so until it is settled. `done` runs when no delivery comes any more.
+    /// Cancels the subscription. Unacked deliveries remain unacked until they are settled. `done`
+    /// runs after the last delivery.
     void cancel(Runnable done);
 }

@@ -1,15 +1,18 @@
 package io.mainstay.messaging.api;
 
-/// More numbers of one queue, for monitoring. Counts are since the queue is led by this process.
+/// Additional stats of one queue, for monitoring. The counters start when this process becomes the
+/// queue's leader.
 ///
-/// @param deliveredNoAck to consumers who need not acknowledge
-/// @param got taken by `basic.get` and to be acknowledged
-/// @param gotNoAck taken by `basic.get` and settled with that
-/// @param getEmpty how often `basic.get` found nothing
-/// @param readyBytes of bodies that can be delivered
-/// @param headMs when the next message came to the queue, Unix time; -1: there is none
-/// @param waitedMs how long messages were ready, consumers there, and none of them had room
-/// @param waitsSinceMs since when that is so now, monotonic; -1: it is not
+/// @param deliveredNoAck deliveries to auto-ack consumers
+/// @param got messages fetched by `basic.get` with manual ack
+/// @param gotNoAck messages fetched by `basic.get` with auto-ack
+/// @param getEmpty `basic.get` calls that found the queue empty
+/// @param readyBytes the total body size of the ready messages
+/// @param headMs the Unix time at which the next message was enqueued, or -1 if there is none
+/// @param waitedMs the total time during which messages were ready and consumers existed, but no
+///     consumer had capacity
+/// @param waitsSinceMs the monotonic time at which the current such wait began, or -1 if there is
+///     none
 public record QueueDetails(
         long deliveredNoAck,
         long got,
@@ -22,9 +25,9 @@ public record QueueDetails(
 
     public static final QueueDetails NONE = new QueueDetails(0, 0, 0, 0, 0, -1, 0, -1);
 
-    /// [#waitedMs], with what goes on.
+    /// Returns [#waitedMs] including the current wait.
     ///
-    /// @param nowMs monotonic
+    /// @param nowMs the monotonic time
     public long waitedMs(long nowMs) {
         return waitsSinceMs < 0 ? waitedMs : waitedMs + Math.max(0, nowMs - waitsSinceMs);
     }

@@ -4,9 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// Where a queue is in a cluster, by the names of nodes.
+/// The nodes that host a queue, by node name.
 ///
-/// @param leader the node that gives its messages away; `null`: there is none at the moment
-/// @param members all nodes that have what it holds
-/// @param online those of them that can be reached
+/// @param leader the node that delivers the queue's messages, or `null` if there is currently no
+///     leader
+/// @param members all nodes that have a replica
+/// @param online the members that are reachable
 public record QueuePlacement(@Nullable String leader, List<String> members, List<String> online) {}

@@ -7,60 +7,70 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The way of one connection to queues. Called, and calls back, on the connection's event loop only. What one session asks of one queue
-/// happens in order. Who takes, counts, purges or deletes finds what any session published before and [flushed][#flush], confirmed or not.
+/// One connection's access to queues. All calls and callbacks run on the connection's event loop.
 ///
-/// What is asked of a queue whose raft group is out of service waits until it is back; after ten seconds, or at once if it does not come back by itself, it
-/// is refused as [TopologyOutcome.Reason#INACCESSIBLE]. Its consumers are told that they have ended as soon as the group is.
+/// A session's operations on one queue execute in order. A get, count, purge or delete sees every
+/// message that any session published and [flushed][#flush] earlier, whether confirmed or not.
+///
+/// If a queue's raft group is out of service, an operation waits for it to recover. The operation
+/// is rejected as [TopologyOutcome.Reason#INACCESSIBLE] after ten seconds, or immediately if the
+/// group cannot recover on its own. The queue's consumers are cancelled as soon as the group goes
+/// out of service.
 public interface QueueSession extends AutoCloseable {
 
-    /// Takes a message for queues. `message` is copied before return. Nothing is under way before [#flush].
+    /// Buffers a message for the target queues. `message` is copied before this method returns.
+    /// Nothing is sent until [#flush].
     ///
-    /// @param targets at least one; each once
-    /// @param sequence given back to the listener
+    /// @param targets at least one queue, without duplicates
+    /// @param sequence passed back to the listener
     void publish(
             OutgoingMessage message,
             List<QueueView> targets,
             PublishListener listener,
             long sequence);
 
-    /// Sends off what was published: once at the end of an event-loop turn.
+    /// Sends the buffered messages. Call it once at the end of an event-loop iteration.
     void flush();
 
-    /// Bytes that were published and are not answered yet; the connection stops reading above its limit.
+    /// Returns the published bytes that have no outcome yet. Above its limit, the connection stops
+    /// reading.
     long pendingBytes();
 
-    /// For how long something that was published has waited for a queue that nobody leads; 0: nothing does.
+    /// Returns how long a published message has been waiting for a queue without a leader, or 0 if
+    /// none is waiting.
     default long leaderlessMs() {
         return 0;
     }
 
-    /// Whether the connection should read nothing for a moment: what it publishes goes to a queue whose consumers are quick and fall behind. Ends by itself;
-    /// ask again after some milliseconds. Never for a session that consumes: its acknowledgements come the same way.
+    /// Whether the connection should pause reading because it publishes to a queue whose consumers
+    /// are fast but are falling behind. Throttling ends on its own; check again after a few
+    /// milliseconds. A session that consumes is never throttled, because its acks arrive on the
+    /// same connection.
     boolean isThrottled();
 
-    /// Subscribes. The outcome comes through the listener, before the first delivery.
+    /// Subscribes to a queue. The listener receives the outcome before the first delivery.
     QueueConsumer consume(QueueView queue, ConsumerSpec spec, DeliveryListener listener);
 
-    /// Takes one message, if there is a ready one. Without `autoAck` it stays in hand until it is settled by `queue` and sequence.
+    /// Fetches one ready message, if there is one. Without `autoAck` the message remains unacked
+    /// until it is settled by `queue` and sequence.
     void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done);
 
-    /// Settles what [#get] gave, in that order.
+    /// Settles messages fetched with [#get], in the given order.
     void settleFetched(QueueView queue, long[] sequences, Settlement settlement);
 
-    /// As above for one.
+    /// Settles one message fetched with [#get].
     default void settleFetched(QueueView queue, long sequence, Settlement settlement) {
         settleFetched(queue, new long[] {sequence}, settlement);
     }
 
-    /// Looks at the next ready messages, in the order in which they would be delivered. Nothing is
-    /// taken: they are neither held back nor marked nor counted, and the queue is not used by it. A
-    /// message that is gone before it is read, or cannot be read, is left out.
+    /// Returns the next ready messages in delivery order, without consuming them. They are not
+    /// reserved, marked or counted, and the call does not count as a use of the queue. A message
+    /// that is removed before it is read, or is unreadable, is omitted.
     ///
-    /// @param max messages
-    /// @param maxBytes of bodies, after which no further message is looked at
-    /// @param done told nothing but an empty list if the queue is gone
-    /// @param onFailure told in its place if the queue is inaccessible
+    /// @param max the maximum number of messages
+    /// @param maxBytes the total body size after which no further message is read
+    /// @param done receives an empty list if the queue was deleted
+    /// @param onFailure called instead of `done` if the queue is inaccessible
     void peek(
             QueueView queue,
             int max,
@@ -68,26 +78,30 @@ public interface QueueSession extends AutoCloseable {
             Consumer<List<Delivery>> done,
             Consumer<TopologyOutcome.Rejected> onFailure);
 
-    /// Drops what is ready; what is in hand stays. Calls back with the number of messages dropped.
+    /// Drops the ready messages and keeps the unacked ones. Calls back with the number of messages
+    /// dropped.
     void purge(QueueView queue, Consumer<CountOutcome> done);
 
     /// Deletes the queue. Calls back with the number of messages that were ready.
     void delete(QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done);
 
-    /// Exact numbers, after everything that this session asked of the queue before.
+    /// Returns exact stats, after all earlier operations of this session on the queue.
     ///
-    /// @param done told [QueueStats#NONE] if the queue is gone
-    /// @param onFailure told in its place if the queue is inaccessible
+    /// @param done receives [QueueStats#NONE] if the queue was deleted
+    /// @param onFailure called instead of `done` if the queue is inaccessible
     void inspect(
             QueueView queue, Consumer<QueueStats> done, Consumer<TopologyOutcome.Rejected> onFailure);
 
-    /// Settles several in one step, for transactions: all of them become so, or (a crash) none, for the queues of one raft group. Publishes of
-    /// the transaction are part of it. `done` is told true when everything is durable, or in memory if that is all that its messages and queues ask for.
+    /// Commits a transaction's publishes and settlements. For the queues of one raft group this is
+    /// atomic: after a crash, either all of them or none have taken effect. `done` receives true
+    /// when everything is durable, or is in memory if the messages and queues require no more than
+    /// that.
     void commit(Transaction transaction, Consumer<Boolean> done);
 
-    /// Ends consumers and returns what is in hand, in its order.
+    /// Cancels the consumers and requeues the unacked messages in their original order.
     ///
-    /// @param done called back when that is so, and queues that live as long as they are consumed are deleted
+    /// @param done called after that, and after the auto-delete queues that lost their last
+    ///     consumer are deleted
     void close(Runnable done);
 
     @Override
@@ -95,26 +109,28 @@ public interface QueueSession extends AutoCloseable {
         close(() -> {});
     }
 
-    /// Told on the event loop.
+    /// Receives publish outcomes on the event loop.
     interface PublishListener {
         void onPublishOutcome(long sequence, PublishOutcome outcome);
     }
 
     enum PublishOutcome {
-        /// Durable in every queue that it went to, to the level that was asked for.
+        /// Stored in every target queue, with the requested durability.
         CONFIRMED,
-        /// A queue is full and refuses (overflow reject-publish): nack.
+        /// A queue is full and its overflow mode is reject-publish. The publisher gets a nack.
         REJECTED,
-        /// It may have got lost (leadership, a stopping node): nack.
+        /// The message may be lost, after a leader change or during a shutdown. The publisher gets
+        /// a nack.
         FAILED
     }
 
-    /// How a delivery ends.
+    /// The ways to settle a delivery.
     enum Settlement implements NumberedEnum {
         ACK(0),
-        /// Back to its place, and marked as redelivered.
+        /// Returns the message to its original position and marks it as redelivered.
         REQUEUE(1),
-        /// Not wanted: dead-lettered if the queue says where to, otherwise gone.
+        /// Dead-letters the message if the queue has a dead letter exchange, and otherwise drops
+        /// it.
         REJECT(2);
 
         private final int number;
@@ -129,12 +145,12 @@ public interface QueueSession extends AutoCloseable {
         }
     }
 
-    /// @param autoAck what is delivered is settled at once
-    /// @param exclusive nobody else may consume
-    /// @param prefetch deliveries that may be unsettled, 0: no limit of its own
-    /// @param priority higher ones are served first as long as they can take more
-    /// @param window shared limit of several consumers, may be `null`
-    /// @param offset where a consumer of a stream begins
+    /// @param autoAck whether deliveries are settled immediately
+    /// @param exclusive whether this must be the queue's only consumer
+    /// @param prefetch the maximum number of unacked deliveries, or 0 for no per-consumer limit
+    /// @param priority consumers with a higher priority are served first while they have capacity
+    /// @param window a limit shared by several consumers; may be `null`
+    /// @param offset the start position of a stream consumer
     record ConsumerSpec(
             String tag,
             boolean autoAck,
@@ -144,7 +160,7 @@ public interface QueueSession extends AutoCloseable {
             @Nullable DeliveryWindow window,
             StreamOffset offset) {}
 
-    /// Where to begin in a stream.
+    /// The start position in a stream.
     sealed interface StreamOffset {
         record First() implements StreamOffset {}
 
@@ -158,15 +174,17 @@ public interface QueueSession extends AutoCloseable {
         record Since(long timeMs) implements StreamOffset {}
     }
 
-    /// A limit that consumers of several queues share: a channel's prefetch, a connection's unwritten bytes. Thread-safe.
+    /// A limit that consumers of several queues share: a channel's prefetch, a connection's
+    /// unwritten bytes. Thread-safe.
     interface DeliveryWindow {
-        /// Takes room for one delivery of `bytes`; false if there is none now.
+        /// Acquires capacity for one delivery of `bytes`. Returns false if there is none now.
         boolean tryAcquire(int bytes);
 
-        /// Whether there is room for a delivery now. Who hears that there is none hears of room as if it had tried to take some.
+        /// Whether there is capacity for a delivery now. After a false result, the caller is
+        /// notified of new capacity just as after a failed [#tryAcquire].
         boolean hasCapacity();
 
-        /// Gives back the room of a delivery that was not made after all.
+        /// Releases the capacity acquired for a delivery that was not made.
         void release(int bytes);
     }
 
@@ -184,12 +202,13 @@ public interface QueueSession extends AutoCloseable {
         record Rejected(TopologyOutcome.Reason reason, String message) implements CountOutcome {}
     }
 
-    /// What a transaction holds until it is committed.
+    /// The publishes and settlements that a transaction buffers until it commits.
     record Transaction(List<PendingPublish> publishes, List<PendingSettlement> settlements) {
 
         public record PendingPublish(OutgoingMessage message, List<QueueView> targets) {}
 
-        /// @param consumer whose delivery it is; `null`: [#get] gave it
+        /// @param consumer the consumer that received the delivery, or `null` if it was fetched
+        ///     with [#get]
         public record PendingSettlement(
                 QueueView queue,
                 @Nullable QueueConsumer consumer,

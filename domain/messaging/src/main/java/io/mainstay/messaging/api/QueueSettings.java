@@ -2,18 +2,19 @@ package io.mainstay.messaging.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// How a queue behaves. `NONE` (-1) means that there is no such limit.
+/// The effective settings of a queue. `NONE` (-1) means no limit.
 ///
-/// @param messageTtlMs a message that was not consumed goes after so long
-/// @param expiresMs the queue goes after so long without use
-/// @param maxLength messages that may be ready
-/// @param maxBytes body bytes that may be ready
-/// @param deadLetterExchange where rejected, expired and surplus messages go; `null`: nowhere
-/// @param deadLetterRoutingKey `null`: the message's own keys
-/// @param maxPriority 0: no priorities; otherwise higher priorities of messages count as this one
-/// @param deliveryLimit deliveries that may fail before the message is dead
-/// @param maxAgeMs of a stream: older messages go
-/// @param consumerTimeoutMs a consumer that does not settle a delivery within so long loses it; 0: never, less: as the node is set
+/// @param messageTtlMs the time after which an unconsumed message expires
+/// @param expiresMs the time after which an unused queue is deleted
+/// @param maxLength the maximum number of ready messages
+/// @param maxBytes the maximum total body size of the ready messages
+/// @param deadLetterExchange receives rejected, expired and overflowing messages; `null` if none
+/// @param deadLetterRoutingKey `null` to keep the message's own routing keys
+/// @param maxPriority 0 for no priorities; higher message priorities are capped at this value
+/// @param deliveryLimit the number of deliveries that may fail before the message is dead-lettered
+/// @param maxAgeMs the retention time of a stream
+/// @param consumerTimeoutMs the time within which a consumer must settle a delivery or lose it; 0
+///     for no timeout, negative for the node's default
 public record QueueSettings(
         long messageTtlMs,
         long expiresMs,
@@ -45,13 +46,13 @@ public record QueueSettings(
                     NONE,
                     NONE);
 
-    /// What happens to a message that would exceed `maxLength` or `maxBytes`.
+    /// The behaviour when a message would exceed `maxLength` or `maxBytes`.
     public enum Overflow {
-        /// The oldest ready messages go.
+        /// Drops the oldest ready messages.
         DROP_HEAD,
-        /// The new one is refused: its publisher gets a nack.
+        /// Rejects the new message; its publisher gets a nack.
         REJECT_PUBLISH,
-        /// As above, and it is dead-lettered.
+        /// Rejects the new message and dead-letters it.
         REJECT_PUBLISH_DLX
     }
 }

@@ -1,13 +1,16 @@
 package io.mainstay.messaging.api;
 
-/// Numbers of one queue at one moment.
+/// A snapshot of one queue's stats.
 ///
-/// @param ready messages that can be delivered; of a stream all
-/// @param unacked delivered and not settled; of a stream none, as each reader has its own
-/// @param bytes of bodies, ready and unacked
-/// @param consumers how many there are
-/// @param end of a stream the offset that its next message gets; otherwise 0
-/// @param published, delivered, acked, redelivered, duplicates (which it had and did not take again) since the queue is led by this process; what need not be acknowledged is in `acked`, too
+/// @param ready messages that can be delivered; for a stream, all messages
+/// @param unacked messages delivered but not settled; 0 for a stream, where each consumer tracks
+///     its own
+/// @param bytes the total body size of ready and unacked messages
+/// @param consumers the number of consumers
+/// @param end for a stream, the offset of the next message to be appended; otherwise 0
+/// @param published, delivered, acked, redelivered, duplicates counters since this process became
+///     the queue's leader; `acked` includes auto-acked deliveries, and `duplicates` counts messages
+///     dropped by deduplication
 public record QueueStats(
         long ready,
         long unacked,
@@ -23,7 +26,7 @@ public record QueueStats(
 
     public static final QueueStats NONE = new QueueStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-    /// Without details.
+    /// Creates stats without details.
     public QueueStats(
             long ready,
             long unacked,
@@ -49,12 +52,12 @@ public record QueueStats(
                 QueueDetails.NONE);
     }
 
-    /// Deliveries that clients acknowledged; the others were settled as they left.
+    /// Deliveries that clients acked explicitly, which excludes auto-acked ones.
     public long ackedByClients() {
         return acked - details.deliveredNoAck() - details.gotNoAck();
     }
 
-    /// Deliveries to consumers who acknowledge.
+    /// Deliveries to consumers in manual-ack mode.
     public long deliveredWithManualAck() {
         return delivered - details.deliveredNoAck() - details.got() - details.gotNoAck();
     }

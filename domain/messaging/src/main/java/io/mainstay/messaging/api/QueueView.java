@@ -2,15 +2,15 @@ package io.mainstay.messaging.api;
 
 import io.mainstay.messaging.message.FieldTable;
 
-/// One incarnation of a queue.
+/// An immutable view of one incarnation of a queue.
 ///
-/// @param id never used again, so that a queue that was deleted and declared anew is another one
-/// @param group the raft group that holds its messages
-/// @param owner id of the connection that it belongs to exclusively, empty if to none
-/// @param arguments as declared
-/// @param settings what arguments and policies together ask for
-/// @param policy name of the policy in effect, empty: none
-/// @param operatorPolicy likewise
+/// @param id never reused, so a queue that is deleted and declared again is a different queue
+/// @param group the raft group that stores its messages
+/// @param owner the id of the connection that owns an exclusive queue; otherwise empty
+/// @param arguments the declared arguments
+/// @param settings the effective settings from arguments and policies
+/// @param policy the name of the effective policy; empty if none
+/// @param operatorPolicy the name of the effective operator policy; empty if none
 public record QueueView(
         long id,
         int group,
@@ -29,12 +29,13 @@ public record QueueView(
         return !owner.isEmpty();
     }
 
-    /// What clients see of the type that was declared; the engine is one.
+    /// The declared queue type that clients see. All types share one engine.
     public enum Type {
         CLASSIC,
         QUORUM,
         STREAM,
-        /// What waits at a delayed exchange, under the exchange's name; no client sees it.
+        /// The internal queue of a delayed exchange. It has the exchange's name and is hidden from
+        /// clients.
         DELAYED
     }
 }

@@ -6,54 +6,59 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Topics, as streams that show them need them. The log offers it, which starts after messaging. Thread-safe; nothing blocks.
+/// Gives topic-backed streams access to the records of topics. The topics domain implements it, and
+/// starts after messaging. Thread-safe and non-blocking.
 public interface TopicRecordAccess {
 
-    /// Makes sure that there is a topic; one that is new has one partition.
+    /// Creates the topic with one partition unless it exists.
     ///
-    /// @return empty when this node may read and write it, otherwise why not
+    /// @return an empty string once this node can read and write the topic; otherwise an error
+    ///     message
     CompletableFuture<String> ensureTopic(String topic);
 
-    /// How many there are; 0: there is no such topic.
+    /// Returns the number of partitions, or 0 if the topic does not exist.
     int partitionCount(String topic);
 
-    /// Where a record with that key belongs: the same as with Kafka's producers.
+    /// Returns the partition for a record key, the same one that Kafka's producers choose.
     ///
     /// @param partitions at least one
     int partitionOf(byte[] key, int partitions);
 
-    /// Writes records together, whoever leads the partition. Those of one caller are stored in the order of its calls.
+    /// Appends records as one batch, whichever node leads the partition. One caller's records are
+    /// stored in call order.
     ///
-    /// @param done told once, on any thread: [QueueSession.PublishOutcome#REJECTED] if one of them can never be stored
+    /// @param done called once, on any thread; receives [QueueSession.PublishOutcome#REJECTED] if
+    ///     one of the records can never be stored
     void append(
             String topic,
             int partition,
             List<Entry> records,
             Consumer<QueueSession.PublishOutcome> done);
 
-    /// Which offsets a partition has on this node; `null`: it has none of it.
+    /// Returns the offsets of the partition's local replica, or `null` if this node has no replica.
     @Nullable Offsets offsets(String topic, int partition);
 
     /// Reads committed records.
     ///
-    /// @param offset where to begin; older records than the oldest are passed over
-    /// @param maxBytes about; one record comes in any case
-    /// @param done told once, on any thread
+    /// @param offset the first offset to read; an offset before the oldest record is advanced to
+    ///     that record
+    /// @param maxBytes an approximate limit; one record is returned even if it is larger
+    /// @param done called once, on any thread
     void read(String topic, int partition, long offset, int maxBytes, Consumer<ReadResult> done);
 
-    /// Finds the first record of that time or later.
+    /// Finds the first record with a timestamp at or after `timeMs`.
     ///
     /// @param timeMs Unix time
-    /// @param done told its offset, or that of the next record to come
+    /// @param done receives the record's offset, or the end offset if there is no such record
     void findOffsetByTime(String topic, int partition, long timeMs, Consumer<Long> done);
 
-    /// Calls `listener` each time when the partition has changed, until the answer is closed. Not
-    /// for what blocks.
+    /// Calls `listener` after each change of the partition, until the returned handle is closed.
+    /// The listener must not block.
     AutoCloseable watch(String topic, int partition, Runnable listener);
 
-    /// A record.
+    /// A topic record.
     ///
-    /// @param offset of no meaning for one that is to be written
+    /// @param offset ignored when appending
     /// @param timeMs Unix time
     record Entry(
             long offset,
@@ -64,11 +69,11 @@ public interface TopicRecordAccess {
 
     record Header(String name, byte @Nullable [] value) {}
 
-    /// @param end the offset that the next record gets
-    /// @param committedEnd up to where records are committed
+    /// @param end the offset of the next record to be appended
+    /// @param committedEnd the offset up to which records are committed
     record Offsets(long start, long end, long committedEnd, long bytes) {}
 
-    /// @param nextOffset where to read on; as it was if there is nothing new
-    /// @param error empty, or why nothing can be read any more
+    /// @param nextOffset the offset for the next read; unchanged if there are no new records
+    /// @param error empty, or the reason why the partition can no longer be read
     record ReadResult(List<Entry> records, long nextOffset, String error) {}
 }

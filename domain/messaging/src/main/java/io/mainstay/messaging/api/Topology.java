@@ -2,22 +2,26 @@ package io.mainstay.messaging.api;
 
 import java.util.concurrent.CompletableFuture;
 
-/// What messages are routed by. Kept in the raft group `meta`; every node routes on its own view. Thread-safe; nothing blocks.
+/// Reads and changes the topology that messages are routed by. It is stored in the raft group
+/// `meta`, and each node routes on its local view. Thread-safe and non-blocking.
 public interface Topology {
 
-    /// The present state: immutable, one volatile read.
+    /// Returns the current immutable view, with one volatile read.
     TopologyView view();
 
-    /// Makes a change. The future completes on a thread of messaging: hand over, do not work there. When it completes, [#view()] shows the change.
+    /// Applies a change. When the future completes, [#view()] includes the change. The future
+    /// completes on a messaging thread, so callers must move any work to their own thread.
     CompletableFuture<TopologyOutcome> change(TopologyChange change);
 
-    /// Completes when [#view()] shows every change that was answered before this call, at whichever node; where that cannot be known, as nobody leads, it completes after two
-    /// seconds all the same. On a thread of messaging, as above.
+    /// Completes when [#view()] includes every change that was acknowledged on any node before this
+    /// call. Without a leader this cannot be determined, and the future completes after two seconds
+    /// anyway. Completes on a messaging thread, like [#change].
     CompletableFuture<Void> awaitLatest();
 
-    /// Deletes the exclusive queues of a connection that is gone; costs nothing if it had none. Call it once, after the last [#change] of that
-    /// connection. What cannot be deleted now is deleted with the next connection that ends, or at the next start.
+    /// Deletes the exclusive queues of a closed connection; costs nothing if it had none. Call it
+    /// once, after the connection's last [#change]. A failed deletion is retried when the next
+    /// connection closes, or at the next start.
     ///
-    /// @param owner id of the connection
+    /// @param owner the connection's id
     CompletableFuture<TopologyOutcome> onConnectionClosed(String owner);
 }

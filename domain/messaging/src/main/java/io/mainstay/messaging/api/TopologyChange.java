@@ -2,8 +2,8 @@ package io.mainstay.messaging.api;
 
 import io.mainstay.messaging.message.FieldTable;
 
-/// A wish to change the topology. What is checked against the present state (does it exist, is it equal, is it in use) is checked when it is
-/// applied; rights are the caller's business.
+/// A request to change the topology. Conditions on the current state (existence, equivalence, use)
+/// are checked when the change is applied. The caller is responsible for authorization.
 public sealed interface TopologyChange {
 
     record DeclareExchange(
@@ -18,7 +18,7 @@ public sealed interface TopologyChange {
 
     record DeleteExchange(String vhost, String name, boolean ifUnused) implements TopologyChange {}
 
-    /// @param owner id of the connection that an exclusive queue belongs to, empty if not exclusive
+    /// @param owner the id of the connection that owns an exclusive queue; otherwise empty
     record DeclareQueue(
             String vhost,
             String name,
@@ -34,12 +34,14 @@ public sealed interface TopologyChange {
         }
     }
 
-    /// Deletes the queue with its messages. Conditions (unused, empty) are asked by [QueueSession#delete], which knows consumers and messages.
+    /// Deletes the queue with its messages. The if-unused and if-empty conditions are checked by
+    /// [QueueSession#delete], which knows the consumers and messages.
     ///
-    /// @param id of the incarnation that is meant; nothing happens if the name has another one by now
+    /// @param id the incarnation to delete; nothing happens if the name now refers to another one
     record DeleteQueue(String vhost, String name, long id) implements TopologyChange {}
 
-    /// Binds a queue or (`toExchange`) an exchange to the exchange `source`. Declaring the same binding again changes nothing.
+    /// Binds a queue or (`toExchange`) an exchange to the exchange `source`. Declaring the same
+    /// binding again changes nothing.
     record Bind(
             String vhost,
             String source,
@@ -49,7 +51,7 @@ public sealed interface TopologyChange {
             FieldTable arguments)
             implements TopologyChange {}
 
-    /// Removing a binding that is not there is no error.
+    /// Removes a binding. It is not an error if the binding does not exist.
     record Unbind(
             String vhost,
             String source,
@@ -59,7 +61,7 @@ public sealed interface TopologyChange {
             FieldTable arguments)
             implements TopologyChange {}
 
-    /// Queues that are there stay what they are, whatever the default type is now.
+    /// Creates or updates a virtual host. A new default queue type does not affect existing queues.
     record PutVhost(String name, VhostProfile profile) implements TopologyChange {
 
         public PutVhost(String name, String description) {
@@ -67,7 +69,7 @@ public sealed interface TopologyChange {
         }
     }
 
-    /// Deletes it with everything in it.
+    /// Deletes a virtual host with everything in it.
     record DeleteVhost(String name) implements TopologyChange {}
 
     /// Patterns are regular expressions; an empty one allows nothing.
@@ -79,12 +81,12 @@ public sealed interface TopologyChange {
     record PutTopicPermission(String user, String vhost, String exchange, String write, String read)
             implements TopologyChange {}
 
-    /// @param exchange empty: those of all exchanges
+    /// @param exchange empty to delete the topic permissions for all exchanges
     record DeleteTopicPermission(String user, String vhost, String exchange)
             implements TopologyChange {}
 
     /// @param applyTo `queues`, `exchanges`, `all`, `classic_queues`, `quorum_queues` or `streams`
-    /// @param operator an operator policy: its limits are upper bounds of what users set
+    /// @param operator whether this is an operator policy, whose limits cap those that users set
     record PutPolicy(
             String vhost,
             String name,
@@ -97,16 +99,17 @@ public sealed interface TopologyChange {
 
     record DeletePolicy(String vhost, String name, boolean operator) implements TopologyChange {}
 
-    /// What is there beyond a new limit stays. The limit goes with its virtual host.
+    /// Sets a limit of a virtual host. Existing resources above the new limit are kept. The limit
+    /// is deleted with its virtual host.
     ///
-    /// @param most below 0: no limit
+    /// @param most the maximum; negative for no limit
     record PutVhostLimit(String vhost, VhostLimit limit, long most) implements TopologyChange {}
 
     record DeleteVhostLimit(String vhost, VhostLimit limit) implements TopologyChange {}
 
-    /// What is there beyond a new limit stays.
+    /// Sets a limit of a user. Existing resources above the new limit are kept.
     ///
-    /// @param most below 0: no limit
+    /// @param most the maximum; negative for no limit
     record PutUserLimit(String user, UserLimit limit, long most) implements TopologyChange {}
 
     record DeleteUserLimit(String user, UserLimit limit) implements TopologyChange {}

@@ -4,41 +4,45 @@ import io.mainstay.common.NumberedEnum;
 
 import org.jspecify.annotations.Nullable;
 
-/// What became of a [TopologyChange].
+/// The outcome of a [TopologyChange].
 public sealed interface TopologyOutcome {
 
-    /// It is so now; it may have been so before.
+    /// The topology is now in the requested state.
     ///
-    /// @param queue the queue that was declared, otherwise `null`
-    /// @param changed false if everything was so before
+    /// @param queue the declared queue, or `null` for other changes
+    /// @param changed false if the topology was already in that state
     record Done(@Nullable QueueView queue, boolean changed) implements TopologyOutcome {
         public static final Done CHANGED = new Done(null, true);
         public static final Done UNCHANGED = new Done(null, false);
     }
 
-    /// Nothing was changed.
+    /// The change was rejected and had no effect.
     ///
-    /// @param message a sentence for the client in RabbitMQ's words, without the name of the code in front
+    /// @param message the error text for the client in RabbitMQ's wording, without the reply code's
+    ///     name as a prefix
     record Rejected(Reason reason, String message) implements TopologyOutcome {}
 
-    /// Whether it happened is not known: leadership was lost meanwhile. Every change may be tried again.
+    /// The change may or may not have been applied, because leadership was lost. Every change is
+    /// safe to retry.
     record Unknown(String message) implements TopologyOutcome {}
 
     enum Reason implements NumberedEnum {
-        /// What is named does not exist (AMQP 404).
+        /// The named resource does not exist (AMQP 404).
         NOT_FOUND(0),
-        /// It exists with other properties, is in use, or an argument is bad (AMQP 406).
+        /// The resource exists with different properties or is in use, or an argument is invalid
+        /// (AMQP 406).
         PRECONDITION_FAILED(1),
-        /// The name is reserved, or nobody may do that (AMQP 403).
+        /// The name is reserved, or the operation is never permitted (AMQP 403).
         ACCESS_REFUSED(2),
-        /// It belongs to another connection (AMQP 405).
+        /// The queue is exclusive to another connection (AMQP 405).
         RESOURCE_LOCKED(3),
-        /// An unknown exchange type and the like (AMQP 503, of the connection).
+        /// An unknown exchange type or a similar error (AMQP 503, which closes the connection).
         COMMAND_INVALID(4),
-        /// It exists, but what it holds is out of service: its raft group is fenced, or has no leader (AMQP 404, as RabbitMQ answers for a queue whose node
-        /// is down).
+        /// The queue exists, but its raft group is fenced or has no leader (AMQP 404, which
+        /// RabbitMQ returns for a queue whose node is down).
         INACCESSIBLE(5),
-        /// A limit is reached or nothing can be written now; try again (AMQP 506 or 541).
+        /// A limit is reached or writes are currently impossible; the client should retry (AMQP 506
+        /// or 541).
         UNAVAILABLE(6);
 
         private final int number;

@@ -5,10 +5,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.Map;
 
-/// The topology at one moment. Immutable.
+/// An immutable snapshot of the topology.
 public interface TopologyView {
 
-    /// Raft offset of the last change in it.
+    /// The raft offset of the last change in this view.
     long revision();
 
     @Nullable VhostView vhost(String name);
@@ -16,7 +16,7 @@ public interface TopologyView {
     /// Sorted by name.
     Collection<VhostView> vhosts();
 
-    /// The queue of that incarnation, or `null` if it is gone.
+    /// Returns the queue incarnation with this id, or `null` if it was deleted.
     @Nullable QueueView queue(long id);
 
     /// Every user's permissions.
@@ -26,19 +26,22 @@ public interface TopologyView {
 
     Collection<TopicPermissionView> topicPermissions();
 
-    /// Whether the patterns allow it. Users without a permission in the vhost may nothing.
+    /// Whether the user's permission patterns allow the operation. A user without a permission in
+    /// the virtual host is denied everything.
     boolean isPermitted(String user, String vhost, Operation operation, String resource);
 
-    /// Topic permissions restrict further, and only where one is set for user, vhost and exchange.
+    /// Checks topic permissions. They are an additional restriction, and apply only if one is set
+    /// for the user, virtual host and exchange.
     ///
     /// @param operation [Operation#WRITE] for publishing, [Operation#READ] for binding
     boolean isTopicPermitted(
             String user, String vhost, String exchange, Operation operation, String routingKey);
 
-    /// Of each user that has some, sorted by name: those that were set, in the order of the enum; below 0: no limit.
+    /// Returns the configured limits by user, sorted by user name and then in enum order. Users
+    /// without limits are absent. A negative value means no limit.
     Map<String, Map<UserLimit, Long>> userLimits();
 
-    /// How many the user may have; [Long#MAX_VALUE] without a limit.
+    /// Returns the user's limit, or [Long#MAX_VALUE] if there is none.
     default long effectiveLimit(String user, UserLimit limit) {
         long configured = userLimits().getOrDefault(user, Map.of()).getOrDefault(limit, -1L);
         return configured < 0 ? Long.MAX_VALUE : configured;

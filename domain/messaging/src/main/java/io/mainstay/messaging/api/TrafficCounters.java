@@ -5,39 +5,40 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 
-/// What heads count of their clients since the process began, for monitoring. Queues count for themselves, see [QueueStats]. Thread-safe. Who has much to count adds
-/// it up and tells it at the end of a turn.
+/// Counts client traffic since the process started, for monitoring. The heads update these
+/// counters; queues have their own, see [QueueStats]. Callers on a hot path accumulate locally and
+/// add once per event-loop iteration. Thread-safe.
 public final class TrafficCounters {
 
-    /// Bounds of the sizes that are told apart; the last class has what is larger.
+    /// The upper bounds of the message size histogram. One more bucket holds all larger messages.
     private static final long[] SIZE_BUCKET_BOUNDS = {
         100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 50_000_000, 100_000_000
     };
 
-    /// Exchanges that have counts; beyond it those of the others are not told.
+    /// The maximum number of exchanges with counters. Further exchanges are not reported.
     private static final int MAX_EXCHANGES = 10_000;
 
     private static final long MIN_PRUNE_THRESHOLD = 1_000;
 
-    /// Something that is counted.
+    /// The node-wide counters.
     public enum Counter {
         /// Messages that clients published.
         RECEIVED,
-        /// Those of them that are to be confirmed.
+        /// Published messages that require a publisher confirm.
         RECEIVED_CONFIRM,
         /// Messages that reached a queue, once for each queue.
         ROUTED,
-        /// Messages that reached none, and are gone.
+        /// Unroutable messages that were dropped.
         DROPPED,
-        /// Messages that reached none, and were given back.
+        /// Unroutable messages that were returned to the publisher.
         RETURNED,
-        /// Messages whose publisher was told that they are kept.
+        /// Messages that were confirmed to the publisher.
         CONFIRMED,
         CONNECTIONS_OPENED,
         CONNECTIONS_CLOSED,
         CHANNELS_OPENED,
         CHANNELS_CLOSED,
-        /// Declarations of queues, also of those that were there.
+        /// Queue declarations, including those of existing queues.
         QUEUES_DECLARED,
         QUEUES_CREATED,
         QUEUES_DELETED
@@ -50,13 +51,13 @@ public final class TrafficCounters {
     private final LongAdder trackedExchanges = new LongAdder();
     private long pruneThreshold = MIN_PRUNE_THRESHOLD;
 
-    /// Messages of one exchange.
+    /// The message counters of one exchange.
     public static final class ExchangeCounters {
         private final LongAdder in = new LongAdder();
         private final LongAdder out = new LongAdder();
 
-        /// @param published to it by clients
-        /// @param routed from it to queues, once for each
+        /// @param published messages that clients published to the exchange
+        /// @param routed messages routed from it to queues, counted once per queue
         public void add(long published, long routed) {
             in.add(published);
             out.add(routed);
@@ -91,9 +92,9 @@ public final class TrafficCounters {
         return counts[count.ordinal()].sum();
     }
 
-    /// One message that did not come through a channel.
+    /// Records one message that was not published through a channel.
     ///
-    /// @param queues that it goes to
+    /// @param queues the number of queues that it was routed to
     public void recordPublish(String vhost, String exchange, int bodyBytes, int queues) {
         increment(Counter.RECEIVED);
         sizes[sizeBucket(bodyBytes)].increment();
@@ -106,7 +107,7 @@ public final class TrafficCounters {
         }
     }
 
-    /// The class that a message of that size belongs to, for [#addSizes].
+    /// Returns the histogram bucket for a body size, for [#addSizes].
     public static int sizeBucket(long bodyBytes) {
         int index = 0;
         while (index < SIZE_BUCKET_BOUNDS.length && bodyBytes > SIZE_BUCKET_BOUNDS[index]) {
@@ -119,13 +120,13 @@ public final class TrafficCounters {
         return SIZE_BUCKET_BOUNDS.length + 1;
     }
 
-    /// The largest size of a class; infinite for the last one.
+    /// Returns the largest size in a bucket; infinity for the last bucket.
     public static double upperBound(int bucket) {
         return bucket == SIZE_BUCKET_BOUNDS.length ? Double.POSITIVE_INFINITY : SIZE_BUCKET_BOUNDS[bucket];
     }
 
-    /// @param delta messages of each class
-    /// @param bodyBytes of all of them
+    /// @param delta the number of messages in each bucket
+    /// @param bodyBytes their total body size
     public void addSizes(int[] delta, long bodyBytes) {
         for (int i = 0; i < delta.length; i++) {
             if (delta[i] > 0) {
@@ -135,17 +136,18 @@ public final class TrafficCounters {
         bytes.add(bodyBytes);
     }
 
-    /// Messages of that class that were received.
+    /// Returns the number of received messages in a size bucket.
     public long messagesInBucket(int bucket) {
         return sizes[bucket].sum();
     }
 
-    /// Bodies of all that were received.
+    /// Returns the total body size of all received messages.
     public long bytes() {
         return bytes.sum();
     }
 
-    /// The counts of an exchange. What is deleted and declared again counts on.
+    /// Returns the counters of an exchange. They continue if the exchange is deleted and declared
+    /// again.
     public ExchangeCounters exchange(String vhost, String name) {
         Map<String, ExchangeCounters> vhostExchanges = exchanges.get(vhost);
         ExchangeCounters existing = vhostExchanges == null ? null : vhostExchanges.get(name);
@@ -165,9 +167,10 @@ public final class TrafficCounters {
                         });
     }
 
-    /// Forgets exchanges that are gone, now and then. One thread.
+    /// Removes the counters of deleted exchanges once enough exchanges are tracked. Call it from
+    /// one thread only.
     ///
-    /// @param exists whether there is an exchange, by virtual host and name
+    /// @param exists tests whether an exchange exists, by virtual host and name
     public void pruneDeletedExchanges(BiPredicate<String, String> exists) {
         if (trackedExchanges.sum() < pruneThreshold) {
             return;

@@ -2,7 +2,7 @@ package io.mainstay.messaging.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// What may be limited of a user, in RabbitMQ's words. A number below 0 is no limit.
+/// The per-user limits, with RabbitMQ's names. A negative value means no limit.
 public enum UserLimit {
     /// Connections in all virtual hosts.
     MAX_CONNECTIONS("max-connections"),
@@ -16,12 +16,12 @@ public enum UserLimit {
         this.key = key;
     }
 
-    /// As RabbitMQ writes it.
+    /// The limit's name in RabbitMQ.
     public String key() {
         return key;
     }
 
-    /// `null` if RabbitMQ has no such limit.
+    /// Returns the limit with this name, or `null` if RabbitMQ has no such limit.
     public static @Nullable UserLimit of(String key) {
         for (UserLimit limit : values()) {
             if (limit.key.equals(key)) {

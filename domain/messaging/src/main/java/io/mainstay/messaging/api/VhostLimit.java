@@ -2,12 +2,12 @@ package io.mainstay.messaging.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// What may be limited in a virtual host, in RabbitMQ's words. A number below 0 is no limit.
+/// The limits of a virtual host, with RabbitMQ's names. A negative value means no limit.
 public enum VhostLimit {
-    /// Connections to it, of the whole cluster.
+    /// Connections to the virtual host, across the cluster.
     MAX_CONNECTIONS("max-connections"),
 
-    /// Queues in it, exclusive ones among them.
+    /// Queues in the virtual host, including exclusive ones.
     MAX_QUEUES("max-queues");
 
     private final String key;
@@ -16,12 +16,12 @@ public enum VhostLimit {
         this.key = key;
     }
 
-    /// As RabbitMQ writes it.
+    /// The limit's name in RabbitMQ.
     public String key() {
         return key;
     }
 
-    /// `null` if RabbitMQ has no such limit.
+    /// Returns the limit with this name, or `null` if RabbitMQ has no such limit.
     public static @Nullable VhostLimit of(String key) {
         for (VhostLimit limit : values()) {
             if (limit.key.equals(key)) {

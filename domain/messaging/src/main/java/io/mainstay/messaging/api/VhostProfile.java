@@ -4,10 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// What a virtual host says of itself.
+/// The metadata of a virtual host.
 ///
-/// @param tags words for people and tools, in the order in which they were given
-/// @param defaultQueueType what a queue becomes that is declared without `x-queue-type` and may be of that type; `null`: classic
+/// @param tags free-form labels for operators and tools, in the given order
+/// @param defaultQueueType the type of an eligible queue that is declared without `x-queue-type`;
+///     `null` for classic
 public record VhostProfile(
         String description, List<String> tags, QueueView.@Nullable Type defaultQueueType) {
 
@@ -17,27 +18,28 @@ public record VhostProfile(
         tags = List.copyOf(tags);
     }
 
-    /// The same with other tags.
+    /// Returns a copy with different tags.
     public VhostProfile withTags(List<String> newTags) {
         return new VhostProfile(description, newTags, defaultQueueType);
     }
 
-    /// The same with another default type of queues.
+    /// Returns a copy with a different default queue type.
     public VhostProfile withDefaultQueueType(QueueView.@Nullable Type type) {
         return new VhostProfile(description, tags, type);
     }
 
-    /// That of a virtual host, or [#NONE] if there is no such one.
+    /// Returns the virtual host's profile, or [#NONE] if `vhost` is `null`.
     public static VhostProfile of(@Nullable VhostView vhost) {
         return vhost == null ? NONE : vhost.profile();
     }
 
-    /// What a new queue becomes whose client names no type: a queue that cannot be of the virtual host's type is a classic one.
+    /// Returns the type of a new queue that is declared without one: the default type if the queue
+    /// is eligible for it, otherwise classic.
     public QueueView.Type defaultTypeFor(TopologyChange.DeclareQueue request) {
         return defaultQueueType != null && canUseDefaultType(request) ? defaultQueueType : QueueView.Type.CLASSIC;
     }
 
-    /// Names that begin so are the broker's: a client that wants one asks for a queue of its own.
+    /// The prefix `amq.` marks a server-named queue, which a client requests for its private use.
     private static boolean canUseDefaultType(TopologyChange.DeclareQueue request) {
         return request.durable()
                 && !request.autoDelete()

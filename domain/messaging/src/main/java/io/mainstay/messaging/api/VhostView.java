@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// One virtual host at one moment. Immutable. The default exchange has the empty name and is among the exchanges.
+/// An immutable snapshot of one virtual host. Its exchanges include the default exchange, which has
+/// the empty name.
 public interface VhostView {
 
     String name();
@@ -21,8 +22,8 @@ public interface VhostView {
         return profile().description();
     }
 
-    /// Another number for each virtual host that was ever made, also of the same name; 0 for what is there from the start or was made by a build that kept no
-    /// number.
+    /// Distinguishes a virtual host from earlier ones with the same name. It is 0 for the initial
+    /// virtual host, and for those created by a version that did not record it.
     long incarnation();
 
     @Nullable ExchangeView exchange(String name);
@@ -35,47 +36,52 @@ public interface VhostView {
     /// Sorted by name.
     Collection<QueueView> queues();
 
-    /// Where messages wait at delayed exchanges, in no order; not among [#queues].
+    /// The internal queues of delayed exchanges, in no particular order. They are not included in
+    /// [#queues].
     Collection<QueueView> delayQueues();
 
-    /// Tells which queues, those of delayed exchanges among them, are otherwise than in an earlier view of this virtual host, in time that grows with the changes
-    /// and not with the queues. One that is the same may be told as gone and as come.
+    /// Reports the queues, including delay queues, that differ from an earlier view of this virtual
+    /// host. The cost grows with the number of changes, not the number of queues. An unchanged
+    /// queue may be reported as both removed and added.
     void diffQueues(VhostView before, Consumer<QueueView> removed, Consumer<QueueView> added);
 
-    /// All bindings, the implicit ones of the default exchange not among them.
+    /// All bindings, except the implicit ones of the default exchange.
     List<BindingView> bindings();
 
-    /// Those that leave the exchange.
+    /// The bindings whose source is the exchange.
     List<BindingView> bindingsFrom(String exchange);
 
-    /// Those that lead to the queue or exchange.
+    /// The bindings whose destination is the queue or exchange.
     List<BindingView> bindingsTo(String destination, boolean toExchange);
 
     List<PolicyView> policies();
 
-    /// Those that were set, in the order of the enum; below 0: no limit.
+    /// The configured limits, in enum order. A negative value means no limit.
     Map<VhostLimit, Long> limits();
 
-    /// How many there may be; [Long#MAX_VALUE] without a limit.
+    /// Returns the limit, or [Long#MAX_VALUE] if there is none.
     default long effectiveLimit(VhostLimit limit) {
         long configured = limits().getOrDefault(limit, -1L);
         return configured < 0 ? Long.MAX_VALUE : configured;
     }
 
-    /// Collects the queues that a message reaches, each once, over bindings of exchanges and alternate exchanges. At a delayed exchange a message with a
-    /// header `x-delay` above 0 reaches the exchange's own queue and nothing behind it. Never throws for what a client sent.
+    /// Collects the distinct queues that a message is routed to, following exchange-to-exchange
+    /// bindings and alternate exchanges. At a delayed exchange, a message with a positive `x-delay`
+    /// header is routed only to the exchange's delay queue. Never throws because of client input.
     ///
     /// @param exchange must exist
-    /// @param headers of the message, asked only if an exchange on the way looks at them; a [RoutedMessage] is asked for properties too
-    /// @param into receives the queues that are not in it yet; not cleared
+    /// @param headers the message's headers, read only if an exchange on the route needs them; a
+    ///     [RoutedMessage] also supplies properties
+    /// @param into receives the queues that it does not contain yet; it is not cleared
     void route(
             ExchangeView exchange,
             String routingKey,
             Supplier<FieldTable> headers,
             Collection<QueueView> into);
 
-    /// As above for a message with several routing keys, such as CC and BCC add: each exchange on the way looks at all of them, and its alternate takes
-    /// what none of them routes.
+    /// Routes a message with several routing keys, such as those added by CC and BCC. Each exchange
+    /// on the route evaluates all keys, and uses its alternate exchange only if none of them
+    /// matches.
     void route(
             ExchangeView exchange,
             List<String> routingKeys,

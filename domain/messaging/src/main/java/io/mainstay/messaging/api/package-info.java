@@ -1,4 +1,5 @@
-/// What messaging offers to heads and other domains: topology (virtual hosts, exchanges, queues, bindings), publishing and consuming. Start at [Messaging].
+/// The messaging API for heads and other domains: topology (virtual hosts, exchanges, queues,
+/// bindings), publishing and consuming. Start with [Messaging].
 @NullMarked
 package io.mainstay.messaging.api;
 

@@ -1,6 +1,6 @@
 package io.mainstay.messaging.message;
 
-/// Why a message is dead-lettered, in the words of RabbitMQ's `x-death`.
+/// The reason for dead-lettering a message, as it appears in RabbitMQ's `x-death` header.
 public enum DeadLetterReason {
     REJECTED("rejected"),
     EXPIRED("expired"),

@@ -5,14 +5,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The header `x-death` and its companions, as RabbitMQ writes them: one table for each queue and reason, the latest first, with a count.
+/// Reads and writes `x-death` and the related headers in RabbitMQ's format: one table with a count
+/// per queue and reason, the latest first.
 public final class DeathHeaders {
 
     private static final String X_DEATH = "x-death";
 
     private DeathHeaders() {}
 
-    /// @param expiration what the message's own property said, empty if nothing
+    /// @param expiration the message's original `expiration` property; empty if it had none
     public record Death(
             String queue,
             DeadLetterReason reason,
@@ -21,7 +22,7 @@ public final class DeathHeaders {
             String expiration,
             long timeMs) {}
 
-    /// The headers of a message that dies once more.
+    /// Returns the headers with one more death recorded.
     public static FieldTable withDeath(FieldTable headers, Death death) {
         Map<String, Object> all = new LinkedHashMap<>(headers.values());
         List<FieldTable> before = deaths(headers);
@@ -60,7 +61,8 @@ public final class DeathHeaders {
         return new FieldTable(table);
     }
 
-    /// Whether the message came from `queue` before and nobody rejected it since: it would go round for ever.
+    /// Detects a dead-letter cycle: the message was already dead-lettered from `queue`, and no
+    /// consumer has rejected it since.
     public static boolean isCycle(FieldTable headers, String queue) {
         for (FieldTable death : deaths(headers)) {
             if (DeadLetterReason.REJECTED.headerValue().equals(death.get("reason"))) {
@@ -77,8 +79,8 @@ public final class DeathHeaders {
         List<FieldTable> found = new ArrayList<>();
         if (headers.get(X_DEATH) instanceof List<?> list) {
             for (Object entry : list) {
-                // One without a count is no broker's of today: RabbitMQ 3.5 wrote them, one for
-                // each death, and clients may still send them.
+                // Skip entries without a count. Current brokers do not write them, but RabbitMQ 3.5
+                // wrote one per death, and clients may still send them.
                 if (entry instanceof FieldTable table && table.get("count") instanceof Number) {
                     found.add(table);
                 }
@@ -87,7 +89,7 @@ public final class DeathHeaders {
         return found;
     }
 
-    /// Routing keys that a message names beside its own.
+    /// Returns the additional routing keys in the header `name` (CC or BCC).
     public static List<String> extraRoutingKeys(FieldTable headers, String name) {
         List<String> keys = new ArrayList<>();
         if (headers.get(name) instanceof List<?> list) {

@@ -4,16 +4,17 @@ import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
 
-/// The header `x-delay` of a message: how many milliseconds it waits at a delayed exchange. It is negated when the message is routed, so that another
-/// delayed exchange on its further way does not hold it again.
+/// Reads the `x-delay` header: the number of milliseconds that a message waits at a delayed
+/// exchange. The value is negated when the message is routed, so that a later delayed exchange does
+/// not delay it again.
 public final class DelayHeader {
 
     public static final String NAME = "x-delay";
 
     private DelayHeader() {}
 
-    /// Milliseconds, more than 0; or 0 if the message is not to wait: the header is absent, not above 0, or no number. A fraction is cut off, a text must be a
-    /// whole number.
+    /// Returns the delay, or 0 if the header is absent, not positive or not a number. A fraction is
+    /// truncated; a string must contain an integer.
     public static long delayMs(FieldTable headers) {
         return Math.max(0, toLong(headers.get(NAME)));
     }
@@ -43,7 +44,8 @@ public final class DelayHeader {
         }
     }
 
-    /// The headers of a message that has waited. A whole number keeps its type if that has a sign.
+    /// Returns the headers with the delay negated, for a message whose delay has elapsed. A signed
+    /// integer keeps its type.
     public static FieldTable negated(FieldTable headers) {
         Object value = headers.get(NAME);
         return switch (value) {

@@ -8,9 +8,10 @@ import java.util.Map;
 
 /// AMQP's field table: names with typed values in the order in which they were sent. Immutable.
 ///
-/// Values are `Boolean` (t), `Byte` (b), [FieldValue.UnsignedByte] (B), `Short` (s), [FieldValue.UnsignedShort] (u), `Integer` (I), [FieldValue.UnsignedInt] (i),
-/// `Long` (l, L), `Float` (f), `Double` (d), `java.math.BigDecimal` (D), `String` (S), [FieldValue.Bytes] (x), [FieldValue.Timestamp] (T), `java.util.List` (A), `FieldTable` (F) and
-/// [FieldValue.Void] (V).
+/// Values are `Boolean` (t), `Byte` (b), [FieldValue.UnsignedByte] (B), `Short` (s),
+/// [FieldValue.UnsignedShort] (u), `Integer` (I), [FieldValue.UnsignedInt] (i), `Long` (l, L),
+/// `Float` (f), `Double` (d), `java.math.BigDecimal` (D), `String` (S), [FieldValue.Bytes] (x),
+/// [FieldValue.Timestamp] (T), `java.util.List` (A), `FieldTable` (F) and [FieldValue.Void] (V).
 public record FieldTable(Map<String, Object> values) {
 
     public static final FieldTable EMPTY = new FieldTable(Map.of());
@@ -27,7 +28,7 @@ public record FieldTable(Map<String, Object> values) {
         return values.isEmpty();
     }
 
-    /// The same table with one value more, or another one.
+    /// Returns a copy with the value added or replaced.
     public FieldTable with(String name, Object value) {
         Map<String, Object> copy = new LinkedHashMap<>(values);
         copy.put(name, value);

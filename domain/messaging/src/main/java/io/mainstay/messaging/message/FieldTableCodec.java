@@ -3,49 +3,51 @@ package io.mainstay.messaging.message;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// Field tables and strings as AMQP 0-9-1 writes them, with RabbitMQ's types.
+/// Encodes and decodes AMQP 0-9-1 field tables and strings, with RabbitMQ's type codes.
 ///
 /// ```
 /// table:  bytes (4) | ( name: short string | type (1) | value ) ...
 /// array:  bytes (4) | ( type (1) | value ) ...
 /// ```
-/// Big-endian. Nothing is allocated from a declared length: it is compared with the bytes that are there first. Of two values of one name the
-/// last one counts. Text that is not UTF-8 becomes [FieldValue.Bytes].
+/// Big-endian. A declared length is checked against the remaining bytes before anything is
+/// allocated. If a name occurs twice, the last value wins. A string that is not valid UTF-8 becomes
+/// [FieldValue.Bytes].
 public final class FieldTableCodec {
 
-    /// Tables and arrays within each other; the outermost table is level 1.
+    /// The maximum nesting depth of tables and arrays; the outermost table is level 1.
     public static final int MAX_NESTING = 32;
 
-    /// Bytes of a short string.
     public static final int MAX_SHORT_STRING_BYTES = 255;
 
     private FieldTableCodec() {}
 
-    /// Reads a table with its length in front, from the position of `source` on.
+    /// Reads a length-prefixed table at the position of `source`.
     ///
-    /// @throws FieldTableException if the bytes are no table; the position of `source` is then undefined
+    /// @throws FieldTableException if the table is malformed; the position of `source` is then
+    ///     undefined
     public static FieldTable decode(ByteBuffer source) throws FieldTableException {
         return FieldTableReader.readTable(source, 1);
     }
 
-    /// Passes over a table with its length in front and makes sure that [#decode] would read it; allocates nothing.
+    /// Skips a length-prefixed table and verifies that [#decode] could read it. Allocates nothing.
     public static void validate(ByteBuffer source) throws FieldTableException {
         FieldTableValidator.validateTable(source, 1);
     }
 
-    /// The table with its length in front.
+    /// Returns the encoded table with its length prefix.
     ///
-    /// @throws IllegalArgumentException if a name is longer than 255 bytes, nesting is too deep, or a value has no type in AMQP
+    /// @throws IllegalArgumentException if a name is longer than 255 bytes, nesting is too deep, or
+    ///     a value has no AMQP type
     public static byte[] encode(FieldTable table) {
         return FieldTableWriter.encode(table);
     }
 
-    /// Writes the table with its length in front; see [#encode(FieldTable)].
+    /// Writes the table with its length prefix; see [#encode(FieldTable)].
     public static void encode(FieldTable table, ByteBuffer target) {
         target.put(encode(table));
     }
 
-    /// Reads text with its length of one byte in front. Bytes that are not UTF-8 are replaced.
+    /// Reads a string with a one-byte length prefix. Invalid UTF-8 sequences are replaced.
     public static String decodeShortString(ByteBuffer source) throws FieldTableException {
         requireBytes(source, 1, "the length of a short string");
         int length = source.get() & 0xff;
@@ -53,7 +55,7 @@ public final class FieldTableCodec {
         return readString(source, length);
     }
 
-    /// Writes text with its length of one byte in front.
+    /// Writes a string with a one-byte length prefix.
     ///
     /// @throws IllegalArgumentException if it is longer than 255 bytes
     public static void encodeShortString(String text, ByteBuffer target) {
@@ -61,7 +63,7 @@ public final class FieldTableCodec {
         target.put((byte) bytes.length).put(bytes);
     }
 
-    /// Reads bytes with their length of four bytes in front.
+    /// Reads bytes with a four-byte length prefix.
     public static byte[] decodeLongString(ByteBuffer source) throws FieldTableException {
         byte[] bytes = new byte[readLength(source, "a long string")];
         source.get(bytes);
@@ -84,7 +86,7 @@ public final class FieldTableCodec {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /// A declared length, compared with what is there.
+    /// Reads a length prefix and checks it against the remaining bytes.
     static int readLength(ByteBuffer source, String what) throws FieldTableException {
         requireBytes(source, Integer.BYTES, "the length of " + what);
         int length = source.getInt();

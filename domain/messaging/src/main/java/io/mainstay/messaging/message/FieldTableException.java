@@ -1,6 +1,7 @@
 package io.mainstay.messaging.message;
 
-/// Bytes that are no field table or no message properties; the message is a sentence for whoever sent them.
+/// Thrown for a malformed field table or malformed message properties. The exception message is
+/// meant for the client that sent them.
 public final class FieldTableException extends Exception {
     private static final long serialVersionUID = 1L;
 

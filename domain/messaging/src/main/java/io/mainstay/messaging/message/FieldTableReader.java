@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Bytes to a [FieldTable].
+/// Decodes a [FieldTable].
 final class FieldTableReader {
 
     private FieldTableReader() {}
@@ -78,7 +78,7 @@ final class FieldTableReader {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         } catch (CharacterCodingException notUtf8) {
-            // Clients put bytes into long strings; they must come out as they went in.
+            // Clients put binary data into long strings, and it must be delivered unchanged.
             return new FieldValue.Bytes(bytes);
         }
     }

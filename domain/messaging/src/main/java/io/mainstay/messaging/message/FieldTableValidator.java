@@ -6,7 +6,8 @@ import static io.mainstay.messaging.message.FieldTableCodec.checkNesting;
 
 import java.nio.ByteBuffer;
 
-/// Walks over a table without making anything of it: what passes here is read by [FieldTableReader].
+/// Validates an encoded field table without decoding it. [FieldTableReader] can read every table
+/// that passes.
 final class FieldTableValidator {
 
     private FieldTableValidator() {}

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/// A [FieldTable] to bytes.
+/// Encodes a [FieldTable].
 final class FieldTableWriter {
 
     private ByteBuffer target = ByteBuffer.allocate(256);

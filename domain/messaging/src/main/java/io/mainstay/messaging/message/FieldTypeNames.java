@@ -3,12 +3,13 @@ package io.mainstay.messaging.message;
 import java.math.BigDecimal;
 import java.util.List;
 
-/// Types of values in field tables as RabbitMQ's errors name them, which clients and their tests read.
+/// Names the types of field values as RabbitMQ's error messages do. Clients and their tests depend
+/// on these names.
 public final class FieldTypeNames {
 
     private FieldTypeNames() {}
 
-    /// @param value of a [FieldTable]
+    /// @param value a value of a [FieldTable]
     public static String name(Object value) {
         return switch (value) {
             case Boolean flag -> "bool";

@@ -2,7 +2,7 @@ package io.mainstay.messaging.message;
 
 import java.util.Arrays;
 
-/// Values of a [FieldTable] that the JDK has no type for.
+/// The [FieldTable] value types that have no JDK equivalent.
 public sealed interface FieldValue {
 
     /// @param value 0 to 255
@@ -21,7 +21,7 @@ public sealed interface FieldValue {
         public static final Void VOID = new Void();
     }
 
-    /// Bytes of a byte array or of a text that is not UTF-8.
+    /// A byte array, or a long string that is not valid UTF-8.
     record Bytes(byte[] value) implements FieldValue {
         @Override
         public boolean equals(Object other) {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// Looks for the text of one header in properties as they stand in a message, without making a table of all of them.
+/// Finds one string header in encoded message properties without decoding the whole header table.
 public final class HeaderScanner {
 
     private static final int CONTENT_TYPE = 0x8000;
@@ -14,12 +14,13 @@ public final class HeaderScanner {
 
     private HeaderScanner() {}
 
-    /// The value of a header that is a long string or bytes, read as ISO 8859-1; `null` if there is no such header or it has another type.
-    /// As in a [FieldTable], the last one of a name counts. What is nested is not looked at.
+    /// Returns the value of a long-string or byte-array header, decoded as ISO 8859-1, or `null` if
+    /// the header is absent or has another type. As in a [FieldTable], the last value of a name
+    /// wins. Nested tables are not searched.
     ///
-    /// @param properties flags and values that were checked before, as [MessageProperties#bytes] or [MessageProperties#stored] gives them; their position does
-    ///     not move
-    /// @param name bytes of the header's name
+    /// @param properties validated flags and values, from [MessageProperties#bytes] or
+    ///     [MessageProperties#stored]; the position is not changed
+    /// @param name the encoded header name
     public static @Nullable String findString(ByteBuffer properties, byte[] name) {
         if (properties.remaining() < 2) {
             return null;
@@ -52,7 +53,7 @@ public final class HeaderScanner {
         return found;
     }
 
-    /// Passes over a name and says whether it is the wanted one.
+    /// Consumes a field name and returns whether it equals `name`.
     private static boolean matchName(ByteBuffer source, byte[] name) {
         int length = source.get() & 0xff;
         int start = source.position();

@@ -8,29 +8,30 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// AMQP's basic properties of a message, read where they stand when they are asked for.
+/// The AMQP basic properties of a message, decoded lazily from their encoded bytes.
 ///
 /// ```
 /// +-----------+-------------------------------------------------------
 /// | flags (2) | values of the properties whose flag is set, in order
 /// +-----------+-------------------------------------------------------
 /// ```
-/// Immutable; the bytes are checked once, at the beginning, and shared with whoever gave them. Not thread-safe while headers are read the
-/// first time: reading them twice gives equal tables.
+/// Immutable. The bytes are validated once, on creation, and are shared with the caller. The first
+/// read of the headers is not synchronized, but decoding them twice gives equal tables.
 public final class MessageProperties {
 
-    /// Properties of a message that has none.
+    /// The properties of a message that has none.
     public static final MessageProperties NONE =
             new MessageProperties(ByteBuffer.allocate(2).asReadOnlyBuffer(), emptyStarts());
 
     private final ByteBuffer bytes;
 
-    /// Where each property begins, by [Property#ordinal()]; one more: the end.
+    /// The start position of each property, by [Property#ordinal()], followed by the end position.
     private final int[] starts;
 
     private @Nullable FieldTable headers;
 
-    /// A flag that no client can set: the headers have a BCC, which belongs to the message and is shown to nobody.
+    /// An internal flag that no client can set. It marks headers with a BCC, which is stored with
+    /// the message but never delivered.
     private static final int BCC_FLAG = 0b10;
 
     private static final String BCC = "BCC";
@@ -41,7 +42,7 @@ public final class MessageProperties {
     }
 
     /// @param bytes flags and values from position to limit; not copied
-    /// @throws FieldTableException if they are no properties, or bytes are left over
+    /// @throws FieldTableException if the properties are malformed or are followed by extra bytes
     public static MessageProperties of(ByteBuffer bytes) throws FieldTableException {
         ByteBuffer slice = bytes.slice();
         ByteBuffer source = slice.duplicate();
@@ -66,9 +67,9 @@ public final class MessageProperties {
         return new MessageProperties(slice, starts);
     }
 
-    /// Properties as [#stored] gave them, BCC included.
+    /// Parses properties in the format of [#stored], including BCC.
     ///
-    /// @throws FieldTableException as [#of]
+    /// @throws FieldTableException in the same cases as [#of]
     public static MessageProperties ofStored(ByteBuffer bytes) throws FieldTableException {
         if (!hasBccFlag(bytes)) {
             return of(bytes);
@@ -81,7 +82,8 @@ public final class MessageProperties {
         return bytes.remaining() >= 2 && (bytes.getShort(bytes.position()) & BCC_FLAG) != 0;
     }
 
-    /// What everybody may see of properties as [#stored] gave them: the same bytes, most often.
+    /// Converts properties in the format of [#stored] to those that clients may see. Usually
+    /// returns the same bytes.
     static ByteBuffer stripBcc(ByteBuffer bytes) {
         if (!hasBccFlag(bytes)) {
             return bytes;
@@ -119,12 +121,13 @@ public final class MessageProperties {
         }
     }
 
-    /// Flags and values, position 0.
+    /// Returns the encoded flags and values, at position 0.
     public ByteBuffer bytes() {
         return bytes.slice();
     }
 
-    /// As a queue keeps them: a message that dies or waits is routed again by its BCC, too, so that it stays and is marked.
+    /// Returns the bytes that a queue stores. BCC is kept and flagged, because a dead-lettered or
+    /// delayed message is later routed by it again.
     public ByteBuffer stored() {
         if (!has(Property.HEADERS) || headers().get(BCC) == null) {
             return bytes();
@@ -141,7 +144,7 @@ public final class MessageProperties {
         return (bytes.getShort(0) & property.flag()) != 0;
     }
 
-    /// A property that is text, or `null` if it is absent.
+    /// Returns a string property, or `null` if it is absent.
     public @Nullable String text(Property property) {
         if (!has(property) || property.encoding() != Property.Encoding.TEXT) {
             return null;
@@ -160,7 +163,8 @@ public final class MessageProperties {
         return text(Property.CONTENT_ENCODING);
     }
 
-    /// Empty if there are none; use [#has] to tell an empty table from an absent one.
+    /// Returns the headers, or an empty table if there are none. [#has] distinguishes an empty
+    /// table from an absent one.
     public FieldTable headers() {
         if (headers == null) {
             headers = has(Property.HEADERS) ? readHeaders() : FieldTable.EMPTY;
@@ -227,12 +231,13 @@ public final class MessageProperties {
         return text(Property.CLUSTER_ID);
     }
 
-    /// The same properties with these headers, also if there were none.
+    /// Returns a copy with these headers, whether or not it had any.
     public MessageProperties withHeaders(FieldTable table) {
         return replaced(Property.HEADERS, FieldTableCodec.encode(table));
     }
 
-    /// The same properties with one header more, or another value of it. The others are copied as they stand, unless one of them may have that name.
+    /// Returns a copy with one header added or replaced. The other headers are copied without
+    /// decoding, unless one of them might have the same name.
     public MessageProperties withHeader(String name, long value) {
         byte[] key = FieldTableCodec.shortStringBytes(name);
         int from = start(Property.HEADERS) + Integer.BYTES;
@@ -249,7 +254,7 @@ public final class MessageProperties {
         return replaced(Property.HEADERS, table.array());
     }
 
-    /// Whether these bytes are somewhere in between.
+    /// Whether `pattern` occurs between the positions `from` and `to`.
     private boolean containsBytes(byte[] pattern, int from, int to) {
         for (int at = from; at <= to - pattern.length; at++) {
             int matched = 0;
@@ -271,7 +276,7 @@ public final class MessageProperties {
         return has(property) ? replaced(property, null) : this;
     }
 
-    /// The same properties with another text.
+    /// Returns a copy with a string property set.
     public MessageProperties withText(Property property, String text) {
         byte[] encoded = FieldTableCodec.shortStringBytes(text);
         return replaced(
@@ -352,7 +357,7 @@ public final class MessageProperties {
             return number;
         }
 
-        /// RabbitMQ's name, as its management API has it.
+        /// The property's name in RabbitMQ's management API.
         public String apiName() {
             return apiName;
         }
@@ -365,7 +370,7 @@ public final class MessageProperties {
             return 0x8000 >> number;
         }
 
-        /// How a property is written.
+        /// The wire encoding of a property.
         public enum Encoding {
             TEXT,
             TABLE,

@@ -4,12 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 
-/// Who published a message, and its number there: a queue that has this one does not take it again.
-/// It comes in two headers and is no part of the message afterwards, so whoever passes a message on
-/// does not publish under the name of another.
+/// The deduplication id of a message: its publisher and sequence number. A queue accepts each id
+/// only once.
+///
+/// The id arrives in two headers, which are then removed. A client that forwards the message
+/// therefore does not publish under another publisher's name.
 ///
 /// @param publisher 1 to [#MAX_PUBLISHER_BYTES] bytes of UTF-8
-/// @param sequence 0 and up; different for each message of the publisher
+/// @param sequence not negative, and unique among the publisher's messages
 public record PublishId(String publisher, long sequence) {
 
     public static final String PUBLISHER_HEADER = "x-deduplication-publisher";
@@ -17,9 +19,9 @@ public record PublishId(String publisher, long sequence) {
 
     public static final int MAX_PUBLISHER_BYTES = 255;
 
-    /// What the headers say; `null` if there is neither of them.
+    /// Parses the id from the headers. Returns `null` if both headers are absent.
     ///
-    /// @throws FieldTableException if there is one of them only, or one has an impossible value
+    /// @throws FieldTableException if only one of them is present, or one has an invalid value
     public static @Nullable PublishId of(FieldTable headers) throws FieldTableException {
         Object publisher = headers.get(PUBLISHER_HEADER);
         Object sequence = headers.get(SEQUENCE_HEADER);
@@ -29,7 +31,7 @@ public record PublishId(String publisher, long sequence) {
         return new PublishId(publisher(publisher), sequence(sequence));
     }
 
-    /// The headers of the message as queues keep it.
+    /// Returns the headers without the two deduplication headers, as queues store them.
     public static FieldTable stripHeaders(FieldTable headers) {
         return headers.without(PUBLISHER_HEADER).without(SEQUENCE_HEADER);
     }

@@ -3,14 +3,15 @@ package io.mainstay.messaging.message;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// A message as queues keep it.
+/// A message in the storage format of queues.
 ///
 /// ```
 /// +----------------+----------+------------------+-----+---------------------+------------+------
 /// | exchangeLength | exchange | routingKeyLength | key | propertiesBytes (4) | properties | body
 /// +----------------+----------+------------------+-----+---------------------+------------+------
 /// ```
-/// Lengths of names are one byte, as in AMQP; `properties` are AMQP's property flags and values, as [MessageProperties#stored] makes them. Immutable; slices share the bytes.
+/// Name lengths are one byte, as in AMQP. `properties` holds AMQP's property flags and values in
+/// the format of [MessageProperties#stored]. Immutable; slices share the bytes.
 public final class StoredMessage {
 
     private final ByteBuffer bytes;
@@ -24,7 +25,7 @@ public final class StoredMessage {
         this.propertiesPosition = keyPosition + 1 + (this.bytes.get(keyPosition) & 0xff);
     }
 
-    /// Bytes that a message takes.
+    /// Returns the encoded size of a message.
     public static int bytes(
             byte[] exchange, byte[] routingKey, int propertiesBytes, int bodyBytes) {
         return 1
@@ -36,7 +37,7 @@ public final class StoredMessage {
                 + bodyBytes;
     }
 
-    /// Writes everything in front of the body.
+    /// Writes everything that precedes the body.
     public static void writePrefix(
             ByteBuffer target, byte[] exchange, byte[] routingKey, ByteBuffer properties) {
         target.put((byte) exchange.length).put(exchange);
@@ -57,22 +58,22 @@ public final class StoredMessage {
         return readString(keyPosition + 1, propertiesPosition - keyPosition - 1);
     }
 
-    /// Exchange as a short string with its length in front, as AMQP writes it.
+    /// The exchange as an AMQP short string, with its length prefix.
     public ByteBuffer exchangeBytes() {
         return bytes.slice(0, keyPosition);
     }
 
-    /// Routing key as a short string with its length in front.
+    /// The routing key as an AMQP short string, with its length prefix.
     public ByteBuffer routingKeyBytes() {
         return bytes.slice(keyPosition, propertiesPosition - keyPosition);
     }
 
-    /// Properties as everybody may see them: without BCC.
+    /// The properties that clients may see, without BCC.
     public ByteBuffer properties() {
         return MessageProperties.stripBcc(storedProperties());
     }
 
-    /// Properties as [MessageProperties#stored] made them.
+    /// The properties in the format of [MessageProperties#stored].
     public ByteBuffer storedProperties() {
         return bytes.slice(propertiesPosition + Integer.BYTES, bytes.getInt(propertiesPosition));
     }

@@ -1,4 +1,5 @@
-/// Messages and the values in them, as AMQP 0-9-1 writes them: the form in which queues keep them. Start at [FieldTable].
+/// Messages and their field values in AMQP 0-9-1 encoding, which is also the storage format of
+/// queues. Start with [FieldTable].
 @NullMarked
 package io.mainstay.messaging.message;
 

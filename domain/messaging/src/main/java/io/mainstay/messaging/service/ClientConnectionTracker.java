@@ -16,21 +16,22 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// [ClientConnections] of this process. Closes those whose virtual host is deleted, also if there
-/// is another one of its name.
+/// Tracks the [ClientConnections] of this process. Closes the connections of a deleted virtual
+/// host, even if a new one with the same name exists.
 final class ClientConnectionTracker implements ClientConnections {
 
-    /// No virtual host has this incarnation.
+    /// The incarnation of a virtual host that does not exist.
     private static final long NO_INCARNATION = -1;
 
     private final Supplier<TopologyView> topology;
     private final TrafficCounters traffic;
     private final Map<String, TrackedConnection> byId = new LinkedHashMap<>();
 
-    /// How many connections each virtual host has: few of them, however many connections there are.
+    /// The number of connections per virtual host. This map stays small however many connections
+    /// there are.
     private final Map<VhostIncarnation, Integer> countByVhost = new HashMap<>();
 
-    /// Those of other nodes; `null`: there are none.
+    /// The connections of other nodes; `null` on a single node.
     private volatile @Nullable RemoteClientConnections remote;
 
     private record VhostIncarnation(String vhost, long incarnation) {
@@ -45,14 +46,14 @@ final class ClientConnectionTracker implements ClientConnections {
         }
     }
 
-    /// @param topology the present one
-    /// @param traffic told of each connection
+    /// @param topology supplies the current view
+    /// @param traffic counts opened and closed connections
     ClientConnectionTracker(Supplier<TopologyView> topology, TrafficCounters traffic) {
         this.topology = topology;
         this.traffic = traffic;
     }
 
-    /// From now on there may be clients of other nodes.
+    /// Includes the connections of other nodes from now on.
     void setRemoteConnections(RemoteClientConnections remoteConnections) {
         remote = remoteConnections;
     }
@@ -62,7 +63,7 @@ final class ClientConnectionTracker implements ClientConnections {
         return current == null ? NO_INCARNATION : current.incarnation();
     }
 
-    /// A view is another one than before. On the apply thread of `meta`.
+    /// Called on the apply thread of `meta` for each new view.
     synchronized void onTopologyChanged(TopologyView view) {
         if (!countByVhost.keySet().stream().allMatch(vhostIncarnation -> vhostIncarnation.existsIn(view))) {
             for (TrackedConnection tracked : byId.values()) {

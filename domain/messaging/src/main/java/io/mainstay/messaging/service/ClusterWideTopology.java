@@ -17,19 +17,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
-/// A [Topology] whose changes every node shows before they are answered: who declares a queue at
-/// one node and tells a client of another one about it finds it there, and what is published there
-/// has a way.
+/// A [Topology] that completes a change only when it is visible on every node. After a client
+/// declares a queue on one node, clients of any other node can find it and route messages to it.
 ///
 /// ```
-/// changed, and shown here → all others are asked whether they show it → answered
+/// applied and visible locally → all other nodes confirm that it is visible → completed
 /// ```
-/// One round of questions is under way at a time, for all changes that wait. A node that cannot be
-/// reached or does not answer within [#TIMEOUT_MS] is waited for again once it has answered.
+/// One round of RPCs is in flight at a time, and it covers all pending changes. A node that is
+/// unreachable or does not respond within [#TIMEOUT_MS] is not waited for until it responds again.
 /// Thread-safe.
 final class ClusterWideTopology implements Topology {
 
-    /// A node that hangs holds up changes for so long, once.
+    /// The time by which a hung node delays changes. It does so only once.
     private static final long TIMEOUT_MS = 1_000;
 
     private static final RpcMethod<Long, Boolean> AWAIT_REVISION_RPC =
@@ -49,33 +48,35 @@ final class ClusterWideTopology implements Topology {
                     },
                     RpcMethod.ACK);
 
-    /// Questions that wait here; beyond that their nodes wait for their patience.
+    /// Bounds the peer requests that wait on this node. Further requests get no response and time
+    /// out.
     private static final int MAX_PEER_WAITERS = 1_000;
 
     private final Topology local;
     private final PeerRpc rpc;
     private final IntPredicate reachable;
 
-    /// Nodes that did not answer the last time.
+    /// The nodes that did not respond to the last request.
     private final Set<Integer> unresponsive = ConcurrentHashMap.newKeySet();
 
-    /// Changes that wait, by revision. Guarded by itself, as `roundInFlight`.
+    /// The changes that wait for other nodes, by revision. Its monitor guards it and
+    /// `roundInFlight`.
     private final TreeMap<Long, List<Runnable>> pendingChanges = new TreeMap<>();
 
     private boolean roundInFlight;
 
-    /// What all others show.
+    /// The revision that is visible on all other nodes.
     private volatile long clusterRevision = -1;
 
-    /// Nodes that wait for what this one does not show yet, by revision. Guarded by itself, as
-    /// `localRevision`.
+    /// The peer requests that wait for a revision to become visible locally. Its monitor guards it
+    /// and `localRevision`.
     private final TreeMap<Long, List<Runnable>> peerWaiters = new TreeMap<>();
 
-    /// What this node shows.
+    /// The revision that is visible on this node.
     private long localRevision;
 
     /// @param local the topology as this node applies it
-    /// @param reachable whether a node can be
+    /// @param reachable tests whether a node is reachable
     ClusterWideTopology(Topology local, PeerRpc rpc, IntPredicate reachable) {
         this.local = local;
         this.rpc = rpc;
@@ -85,7 +86,7 @@ final class ClusterWideTopology implements Topology {
                 AWAIT_REVISION_RPC, (node, revision, done) -> whenVisibleLocally(revision, () -> done.accept(true)));
     }
 
-    /// This node shows it, and its queues are served.
+    /// Called when the revision is visible on this node and its queues are served.
     void onVisibleLocally(long revision) {
         runWaitersUpTo(peerWaiters, () -> localRevision = Math.max(localRevision, revision), revision);
     }
@@ -106,7 +107,7 @@ final class ClusterWideTopology implements Topology {
         return Stream.concat(before.stream(), more.stream()).toList();
     }
 
-    /// Takes out what waits for `revision` or an earlier one, and runs it.
+    /// Removes and runs the waiters for `revision` and all earlier revisions.
     private static void runWaitersUpTo(TreeMap<Long, List<Runnable>> waiting, Runnable updateRevision, long revision) {
         List<Runnable> ready;
         synchronized (waiting) {

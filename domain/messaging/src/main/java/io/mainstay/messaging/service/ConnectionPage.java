@@ -14,23 +14,24 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Clients of a node, as it tells the others: some of them, sorted by id.
+/// One page of a node's client connections, sorted by id, as it is sent to other nodes.
 ///
-/// Lists end with a flag, as it is not known beforehand how much of them has room.
+/// Lists are terminated by a flag instead of prefixed with a count, because the number of elements
+/// that fit is not known in advance.
 ///
-/// @param more whether there are others behind the last one
+/// @param more whether further connections follow the last one
 record ConnectionPage(List<ConnectionSnapshot> clients, boolean more) {
 
-    /// Connections that are looked at for one answer: about as many as have room.
+    /// The maximum number of connections collected for one response; roughly as many as fit.
     private static final int MAX_CONNECTIONS = 1_000;
 
-    /// Beyond that no other connection begins.
+    /// No further connection is added once the page has reached this size.
     private static final int PAGE_BYTES = 350 << 10;
 
-    /// Beyond that channels and consumers of a connection are left out.
+    /// A connection's remaining channels and consumers are omitted once the page exceeds this size.
     private static final int CONNECTION_BYTES = 700 << 10;
 
-    /// Asks for clients behind an id; empty: from the first on.
+    /// Requests the connections after an id. An empty id requests the first page.
     static final RpcMethod<String, ConnectionPage> RPC =
             new RpcMethod<>(
                     RpcMethod.Numbers.MESSAGING_CLIENTS,
@@ -58,11 +59,11 @@ record ConnectionPage(List<ConnectionSnapshot> clients, boolean more) {
                         }
                     });
 
-    /// One connection at one moment.
+    /// The state of one connection at one point in time.
     record ConnectionSnapshot(String id, ConnectionInfo info, List<ChannelInfo> channels) {}
 
-    /// The next ones behind an id, [#MAX_CONNECTIONS] at most; what has no room in an answer is
-    /// left for the next one when it is written.
+    /// Collects up to [#MAX_CONNECTIONS] connections after an id. Those that do not fit when the
+    /// page is encoded are left for the next page.
     static ConnectionPage after(String id, Iterable<ClientConnection> all) {
         TreeMap<String, ClientConnection> next = new TreeMap<>();
         boolean more = false;

@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Permissions and limits go with their user: a later one of that name must not inherit them.
+/// Removes a deleted user's permissions and limits, so that a later user with the same name does
+/// not inherit them.
 public final class DeletedUserCleanup {
 
     private DeletedUserCleanup() {}
 
-    /// Takes everything that the topology has under the name of a user who is removed. Asking again changes nothing.
+    /// Removes everything that the topology stores under the user's name. Idempotent.
     ///
-    /// @return done when all of it is answered
+    /// @return completes when every change has an outcome
     public static CompletableFuture<Void> removePermissionsAndLimits(Topology topology, String user) {
         return CompletableFuture.allOf(
                 deletionsFor(topology.view(), user).stream()
@@ -29,7 +30,7 @@ public final class DeletedUserCleanup {
         view.permissions().stream()
                 .filter(p -> p.user().equals(user))
                 .forEach(p -> changes.add(new TopologyChange.DeletePermission(user, p.vhost())));
-        // All exchanges of a virtual host in one step.
+        // One change covers all exchanges of a virtual host.
         view.topicPermissions().stream()
                 .filter(p -> p.user().equals(user))
                 .map(TopologyView.TopicPermissionView::vhost)

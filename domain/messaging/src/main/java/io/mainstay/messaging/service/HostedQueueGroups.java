@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 
-/// The raft groups with queues that have a member on this node. Any thread.
+/// The raft groups with queues that have a replica on this node. Thread-safe.
 final class HostedQueueGroups {
 
-    /// By id. Replaced as a whole; its iterators are not shared.
+    /// By group id. The map is replaced as a whole, and does not cache its iterators.
     private volatile Int2ObjectHashMap<HostedQueueGroup> groups = new Int2ObjectHashMap<>();
 
-    /// The ways into a raft group.
+    /// The entry points of one raft group.
     ///
-    /// @param leaderIngress what this node writes because it leads the group
-    /// @param clientIngress what those write who use it directly
+    /// @param leaderIngress carries the writes that this node makes as the group's leader
+    /// @param clientIngress carries the writes of clients that use the group directly
     record HostedQueueGroup(
             RaftGroup group,
             QueueIngress leaderIngress,
@@ -38,7 +38,7 @@ final class HostedQueueGroups {
         groups = byId;
     }
 
-    /// `null`: it has no member here.
+    /// Returns the group, or `null` if it has no replica on this node.
     @Nullable HostedQueueGroup find(int group) {
         return groups.get(group);
     }
@@ -51,7 +51,7 @@ final class HostedQueueGroups {
         return groups.values();
     }
 
-    /// Whether this node leads it and serves its queues.
+    /// Whether this node leads the group and serves its queues.
     boolean isLeaderOf(int group) {
         HostedQueueGroup hostedGroup = find(group);
         return hostedGroup != null && hostedGroup.dispatcher().isLeader();

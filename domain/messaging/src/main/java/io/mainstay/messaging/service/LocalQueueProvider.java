@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/// What other nodes may ask this one for.
+/// Provides this node's queues to the sessions of other nodes.
 ///
-/// @param topology as readers see it
+/// @param topology supplies the view that readers currently see
 record LocalQueueProvider(HostedQueueGroups hosted, TopologyChangeNotifier topologyNotifier, Supplier<TopologyView> topology)
         implements ServedSessionManager.Backend {
 

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Adds up what queues count, turn by turn: so nothing is forgotten when a queue goes, however short it lived. Thread-safe; the numbers of one queue come in order.
+/// Accumulates the queues' counters after each dispatch iteration, so that the counts of a deleted
+/// queue are kept however briefly it existed. Thread-safe; the updates of one queue arrive in
+/// order.
 final class MessageCountAccumulator {
 
     private final Map<QueueView.Type, Sums> sums = new EnumMap<>(QueueView.Type.class);
@@ -46,8 +48,8 @@ final class MessageCountAccumulator {
         }
     }
 
-    /// @param type of the queue
-    /// @param previous what the queue said last
+    /// @param type the queue's type
+    /// @param previous the stats that the queue last reported
     void add(QueueView.Type type, QueueStats current, QueueStats previous) {
         Sums totals = Objects.requireNonNull(sums.get(type));
         add(totals.published, current.published(), previous.published());
@@ -63,7 +65,7 @@ final class MessageCountAccumulator {
         add(totals.getEmpty, details.getEmpty(), previousDetails.getEmpty());
     }
 
-    /// A queue that is led anew begins to count anew.
+    /// A queue's counters restart from zero when it gets a new leader.
     private static void add(LongAdder sum, long current, long previous) {
         if (current != previous) {
             sum.add(current > previous ? current - previous : current);

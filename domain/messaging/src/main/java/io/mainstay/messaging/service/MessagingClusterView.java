@@ -8,23 +8,23 @@ import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
-/// The nodes of the cluster, by raft id. Any thread.
+/// The cluster's nodes by raft id, as messaging sees them. Thread-safe.
 ///
-/// @param self this node
-/// @param all this node, too
-/// @param reachable whether another one can be
-/// @param nodeNames what people call a node
+/// @param self this node's id
+/// @param all supplies the ids of all nodes, including this one
+/// @param reachable tests whether another node is reachable
+/// @param nodeNames maps a node id to its display name
 record MessagingClusterView(
         int self, Supplier<Set<Integer>> all, IntPredicate reachable, IntFunction<String> nodeNames) {
 
-    /// Of a node that is no part of a cluster.
+    /// The view of a node that is not part of a cluster.
     static final MessagingClusterView NONE = new MessagingClusterView(0, Set::of, node -> false, Integer::toString);
 
     boolean isSingleNode() {
         return all.get().size() <= 1;
     }
 
-    /// @param replicas nodes that have one
+    /// @param replicas the nodes that have a replica of the queue
     QueuePlacement placement(List<Integer> replicas, int leader) {
         List<Integer> online =
                 replicas.stream().filter(node -> node == self || reachable.test(node)).toList();

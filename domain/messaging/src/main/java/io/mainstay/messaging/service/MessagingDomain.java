@@ -30,7 +30,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Messaging, as a part of the node: its topology in `meta`, what queues hold in the groups of the kinds `QUEUES` and `SCRATCH`.
+/// Plugs messaging into the node. The topology is stored in `meta`, and the queues' messages in
+/// raft groups of the kinds `QUEUES` and `SCRATCH`.
 public final class MessagingDomain implements Domain {
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
@@ -97,7 +98,7 @@ public final class MessagingDomain implements Domain {
         };
     }
 
-    /// Whether no other node of the cluster is there.
+    /// Whether no other node of the cluster is reachable.
     private boolean hasNoReachablePeer() {
         return context.services()
                 .find(ClusterManager.class)
@@ -118,12 +119,14 @@ public final class MessagingDomain implements Domain {
                 .isPresent();
     }
 
-    /// Whether all nodes read a start that leaves to the others what is theirs.
+    /// Whether all nodes can decode the boot command that keeps the resources shared with other
+    /// nodes.
     private boolean supportsClusterAwareBoot() {
         return context.placement().placement().level() >= FormatLevel.AUTHORITIES;
     }
 
-    /// What lived with the connections of an earlier process goes before anybody can see it.
+    /// Deletes the resources tied to the previous process's connections before any client can see
+    /// them.
     @Override
     public void start(RaftGroups groups) throws IOException, InterruptedException {
         TopologyService service = new TopologyService(groups.meta(), groups.nodeId(), topology);
@@ -142,13 +145,13 @@ public final class MessagingDomain implements Domain {
         }
         NodeServices services = context.services();
         services.find(PeerRpc.class).ifPresent(messaging::startClusterSync);
-        // The log starts after messaging.
+        // The topics domain starts after messaging, so look it up lazily.
         messaging.topics().setRecordAccess(() -> services.find(TopicRecordAccess.class).orElse(null));
         services.register(Messaging.class, messaging);
         context.services().register(MessagingTotals.class, totals);
     }
 
-    /// Nodes that were members and do not come back.
+    /// Returns the nodes that were permanently removed from the cluster.
     private static Set<Integer> removedNodes(ClusterManager cluster) {
         Set<Integer> former = new TreeSet<>(cluster.members().former().keySet());
         former.removeAll(cluster.members().byNode().keySet());

@@ -5,7 +5,7 @@ import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TrafficCounters;
 
-/// Figures of messaging for `/metrics`, over all queues.
+/// Registers the messaging metrics for `/metrics`, aggregated over all queues.
 final class MessagingMetrics {
 
     private MessagingMetrics() {}

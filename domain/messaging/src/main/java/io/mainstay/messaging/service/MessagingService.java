@@ -72,31 +72,31 @@ import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
-/// [Messaging] over the raft groups: a machine, an [QueueIngress] and a [QueueDispatcher] for each
-/// that holds queues.
+/// Implements [Messaging] on the raft groups. Each group that stores queues has a state machine, an
+/// [QueueIngress] and a [QueueDispatcher].
 public final class MessagingService
         implements Messaging, DispatcherContext, QueueGroupAccess, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MessagingService.class);
 
-    /// How exact time to live, delays and time-outs are.
+    /// The timer resolution for TTLs, delays and timeouts.
     private static final Duration TICK = Duration.ofMillis(10);
 
     private static final Duration IDLE_TICK = Duration.ofMillis(QueueDispatcher.IDLE_TICK_MS);
 
-    /// How old numbers of queues on other nodes may be.
+    /// The maximum age of the stats of queues on other nodes.
     private static final Duration STATS_POLL_INTERVAL = Duration.ofSeconds(2);
 
-    /// How often it is looked for queues that are lost with their node.
+    /// The interval between checks for queues whose node was removed.
     private static final Duration ORPHAN_CHECK_INTERVAL = Duration.ofSeconds(5);
 
-    /// Threads that read.
     private static final int READER_THREADS = 2;
 
     private final Platform platform;
     private final long consumerTimeoutMs;
 
-    /// What all queues may take before they keep less in the heap: a sixteenth of it.
+    /// The heap that all queues together may use before they keep less in memory: one sixteenth of
+    /// the maximum.
     private static final long QUEUE_MEMORY_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
     private final QueueMemory memory = new QueueMemory(QUEUE_MEMORY_BYTES);
@@ -104,8 +104,8 @@ public final class MessagingService
 
     private final HostedQueueGroups hosted = new HostedQueueGroups();
 
-    /// Raft groups whose [clients][HostedQueueGroups.HostedQueueGroup#clientIngress] write through
-    /// whoever leads them.
+    /// The raft groups whose [client writes][HostedQueueGroups.HostedQueueGroup#clientIngress] are
+    /// sent to the current leader, whichever node that is.
     private final Set<Integer> forwardingGroups = ConcurrentHashMap.newKeySet();
 
     private final Map<Long, QueueStats> stats = new ConcurrentHashMap<>();
@@ -119,11 +119,14 @@ public final class MessagingService
     private volatile @Nullable Topology topology;
     private volatile MessagingClusterView nodes = MessagingClusterView.NONE;
 
-    /// Terms in which this node leads groups.
+    /// The term in which this node leads each group.
     private final Map<Integer, Integer> terms = new ConcurrentHashMap<>();
 
-    /// Read messages from the disk which are no longer in memory. Each queue asks for one piece at a time, a stream for two, so what waits there is bounded
-    /// by the number of queues.
+    /// Access to queues through other nodes; `null` until [#connectToPeers].
+    ///
+    /// The `readers` below load messages that are no longer in memory from disk. A queue has one
+    /// read pending at a time and a stream two, so their backlog is bounded by the number of
+    /// queues.
     private volatile @Nullable RemoteQueueService remoteQueues;
 
     private @Nullable WorkerPool readers;
@@ -136,14 +139,14 @@ public final class MessagingService
     private Threads.@Nullable Handle statsTicker;
     private Threads.@Nullable Handle orphanTicker;
 
-    /// Without traces. See the other constructor.
+    /// Creates the service without tracing.
     public MessagingService(Platform platform, Duration consumerTimeout) {
         this(platform, consumerTimeout, null);
     }
 
-    /// @param consumerTimeout how long a consumer may keep a delivery unsettled, for queues that do
-    ///     not say so themselves; zero: for ever
-    /// @param tracer `null`: nothing is traced
+    /// @param consumerTimeout the default time within which a consumer must settle a delivery; zero
+    ///     for no timeout
+    /// @param tracer `null` if tracing is off
     public MessagingService(
             Platform platform, Duration consumerTimeout, @Nullable MessageSpanFactory tracer) {
         this.platform = platform;
@@ -160,7 +163,7 @@ public final class MessagingService
                 : "queue '%s' in vhost '%s'".formatted(view.name(), view.vhost());
     }
 
-    /// The state machine of a group with queues.
+    /// Returns the queue state machine of a raft group, creating it on first use.
     public QueueMachine machineFor(GroupInfo group) {
         return machines.computeIfAbsent(group.id(), this::newMachine);
     }
@@ -171,12 +174,12 @@ public final class MessagingService
         return machine;
     }
 
-    /// Begins to serve, after every group is served and what earlier lives left is applied. Groups
-    /// are led here from then on, or not: leadership comes and goes.
+    /// Starts serving. Call it after every raft group is running and has applied the entries of
+    /// earlier runs. From then on this node may gain or lose the leadership of any group.
     ///
-    /// @param registerWatcher registers who is told of each new view on the apply thread, before
-    ///     and after readers see it
-    /// @return false if the queues of groups that are led here could not be taken over within
+    /// @param registerWatcher registers a watcher that is notified on the apply thread before and
+    ///     after each new view becomes visible
+    /// @return false if the queues of the groups that this node leads were not ready within
     ///     `timeout`
     public boolean start(
             RaftGroups all,
@@ -211,15 +214,15 @@ public final class MessagingService
         return ready.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /// Reaches queues that lie with other nodes from here on, and serves those that ask for this
-    /// node's. Before the start.
+    /// Enables access to queues on other nodes, and serves their requests for this node's queues.
+    /// Call it before [#start].
     ///
-    /// @param kind of calls that are messaging's alone
-    /// @param nodes raft ids of all nodes
-    /// @param self raft id of this one
-    /// @param reachable whether a node can be
-    /// @param nodeNames what people call a node
-    /// @param timeout how long clients wait for a queue that nobody leads
+    /// @param kind the kind of peer call that is reserved for messaging
+    /// @param nodes supplies the raft ids of all nodes
+    /// @param self this node's raft id
+    /// @param reachable tests whether a node is reachable
+    /// @param nodeNames maps a node id to its display name
+    /// @param timeout how long clients wait for a queue without a leader
     void connectToPeers(
             PeerCalls calls,
             CallKind kind,
@@ -244,7 +247,8 @@ public final class MessagingService
         remoteQueues = remote;
     }
 
-    /// Knows numbers of queues that other nodes lead from here on, and tells those of its own; changes of the topology are answered when all show them. After the start.
+    /// Starts exchanging queue stats with the other nodes. From now on a topology change completes
+    /// only when it is visible on all nodes. Call it after [#start].
     void startClusterSync(PeerRpc rpc) {
         replyForwarder = new RpcDirectReplyForwarder(rpc, platform.random().nextLong());
         clients.setRemoteConnections(new RemoteClientConnections(rpc, clients, nodes.reachable(), nodes.nodeNames()));
@@ -265,14 +269,14 @@ public final class MessagingService
                                 });
     }
 
-    /// Streams that show topics.
+    /// Returns the service for topic-backed streams.
     TopicStreamService topics() {
         return topics;
     }
 
-    /// Deletes queues whose only copy was on a node that does not come back.
+    /// Starts the periodic deletion of queues whose only replica was on a removed node.
     ///
-    /// @param removedNodes raft ids of those nodes
+    /// @param removedNodes supplies the raft ids of the removed nodes
     void startOrphanedQueueCleanup(Supplier<Set<Integer>> removedNodes) {
         OrphanedQueueCleanup cleanup = new OrphanedQueueCleanup(removedNodes, this::topologyView, this::deleteQueue);
         orphanTicker = platform.threads().every("mainstay-lost-queues", ORPHAN_CHECK_INTERVAL, cleanup::deleteOrphanedQueues);
@@ -309,7 +313,7 @@ public final class MessagingService
         }
     }
 
-    /// Apply thread: from here on no change of the topology is missed.
+    /// Runs on the apply thread, so that no topology change is missed from this point on.
     private void attachListeners(
             Collection<RaftGroup> groups,
             Topology localTopology,
@@ -322,7 +326,7 @@ public final class MessagingService
             machineFor(group.info()).setListener(dispatcher);
             TopologyReadBarrier readBarrier = hosted.get(group.id()).readBarrier();
             group.addListener(readBarrier);
-            // Behind the listener's first word.
+            // Queued after the listener's first notification.
             group.execute(() -> readBarrier.whenReadyOrNotLeader(ready::countDown), ready::countDown);
         }
     }
@@ -360,7 +364,7 @@ public final class MessagingService
                 && remote.awaitUnackedRecovery(group, terms.getOrDefault(group, 0), then);
     }
 
-    /// Whether there is more to do soon.
+    /// Returns whether more work is due soon.
     private boolean tick() {
         boolean busy = false;
         for (HostedQueueGroup hostedGroup : hosted.all()) {
@@ -385,7 +389,8 @@ public final class MessagingService
         }
     }
 
-    /// As soon as others can lead the group its clients write as if another one did: then a change of the leader is no event.
+    /// Sends client writes through the remote path as soon as another node could lead the group, so
+    /// that a leader change is transparent to clients.
     private void enableLeaderForwarding(HostedQueueGroup hostedGroup, RemoteQueueService remote) {
         int group = hostedGroup.id();
         if (!isLocalOnly(group) && forwardingGroups.add(group)) {
@@ -393,7 +398,7 @@ public final class MessagingService
         }
     }
 
-    // --- for heads -------------------------------------------------------------------------------
+    // --- API for heads ---------------------------------------------------------------------------
 
     @Override
     public Topology topology() {
@@ -463,7 +468,7 @@ public final class MessagingService
         return tracer;
     }
 
-    // --- for dispatchers and sessions ------------------------------------------------------------
+    // --- API for dispatchers and sessions --------------------------------------------------------
 
     @Override
     public long monotonicMs() {
@@ -585,7 +590,7 @@ public final class MessagingService
         return status.role() == RaftGroup.Role.FOLLOWER && status.leader() != nodes.self();
     }
 
-    /// Who gives away what the queues of a raft group of this node hold.
+    /// Returns the dispatcher that delivers the messages of a locally hosted raft group.
     public QueueDispatcher dispatcher(int group) {
         return hosted.get(group).dispatcher();
     }
@@ -598,7 +603,7 @@ public final class MessagingService
                 : remote.ingress(group);
     }
 
-    /// Whether only this node can lead it.
+    /// Whether only this node can lead the group.
     private boolean isLocalOnly(int group) {
         HostedQueueGroup hostedGroup = hosted.find(group);
         return hostedGroup != null

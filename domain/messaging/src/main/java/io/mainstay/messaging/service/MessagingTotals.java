@@ -15,21 +15,21 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/// Figures over all queues, and rates. What a queue counted stays in the totals after it is gone,
-/// so that they never fall. Thread-safe.
+/// Computes totals over all queues, and rates. The counts of deleted queues stay in the totals, so
+/// the counters never decrease. Thread-safe.
 ///
-/// Rates are those of the last five to ten seconds, whoever asks, as long as [#totals] is called
-/// every five seconds: the node does so.
+/// Rates cover the last five to ten seconds for every caller, provided that [#compute] is called
+/// every five seconds. The node does that.
 public final class MessagingTotals {
 
-    /// How old a sample is at least that rates begin at.
+    /// The minimum age of the sample that rates are measured from.
     private static final long SAMPLE_INTERVAL_NANOS = 5_000_000_000L;
 
-    /// What a rate is made of at least: a moment says nothing.
+    /// The shortest window that gives a meaningful rate.
     private static final long MIN_RATE_WINDOW_NANOS = 500_000_000L;
 
-    /// @param queues how many there are
-    /// @param byType counts of each type of queues; a type without queues may be missing
+    /// @param queues the number of queues
+    /// @param byType the counters by queue type; a type without queues may be absent
     public record Totals(
             long queues,
             long ready,
@@ -46,7 +46,7 @@ public final class MessagingTotals {
     private final Clock clock;
     private volatile @Nullable Sample newer;
 
-    /// What rates begin at.
+    /// The baseline sample for rates.
     private volatile @Nullable Sample older;
 
     public MessagingTotals(Messaging messaging, Clock clock) {
@@ -54,7 +54,8 @@ public final class MessagingTotals {
         this.clock = clock;
     }
 
-    /// Looks at every queue: for calls that people and their tools make, not for each message.
+    /// Computes the totals by visiting every queue. Meant for management requests, not for the
+    /// message path.
     public Totals compute() {
         Map<Long, QueueStats> statsByQueue = new HashMap<>();
         long ready = 0;
@@ -89,7 +90,8 @@ public final class MessagingTotals {
         return current;
     }
 
-    /// As [#totals], but some seconds old where somebody has asked so lately: one read.
+    /// Like [#compute], but returns cached totals that are a few seconds old if there are any. That
+    /// costs one read.
     public Totals recent() {
         Sample latest = newer;
         return latest != null && clock.nanoTime() - latest.nanos() < 2 * SAMPLE_INTERVAL_NANOS
@@ -105,7 +107,7 @@ public final class MessagingTotals {
         }
     }
 
-    /// Change of a figure of all queues for each second, in thousandths.
+    /// Returns the per-second rate of a total over all queues, rounded to three decimals.
     public double rate(Totals current, ToLongFunction<Totals> metric) {
         Sample baseline = older;
         return baseline == null
@@ -113,9 +115,9 @@ public final class MessagingTotals {
                 : perSecond(metric.applyAsLong(current) - metric.applyAsLong(baseline.totals()), baseline.nanos());
     }
 
-    /// Change of what heads count for each second, in thousandths.
+    /// Returns the per-second rate of a traffic counter, rounded to three decimals.
     ///
-    /// @param current what [TrafficCounters#get] tells
+    /// @param current the value from [TrafficCounters#get]
     public double rate(TrafficCounters.Counter count, long current) {
         Sample baseline = older;
         return baseline == null
@@ -123,9 +125,9 @@ public final class MessagingTotals {
                 : perSecond(current - baseline.traffic().getOrDefault(count, 0L), baseline.nanos());
     }
 
-    /// Change of a figure of one queue for each second, in thousandths.
+    /// Returns the per-second rate of one queue's counter, rounded to three decimals.
     ///
-    /// @param current what [Messaging#stats] tells of it
+    /// @param current the queue's stats from [Messaging#stats]
     public double rate(QueueView queue, QueueStats current, ToLongFunction<QueueStats> metric) {
         Sample baseline = older;
         if (baseline == null) {
@@ -135,7 +137,8 @@ public final class MessagingTotals {
         return perSecond(metric.applyAsLong(current) - metric.applyAsLong(before), baseline.nanos());
     }
 
-    /// How much of the last seconds the queue could give what it had: 1, unless its consumers had no room; 0 without consumers.
+    /// Returns the fraction of the last few seconds in which the queue could deliver its ready
+    /// messages. It is 1 unless the consumers ran out of capacity, and 0 without consumers.
     public double consumerCapacity(QueueView queue, QueueStats current) {
         Sample baseline = older;
         if (current.consumers() == 0) {

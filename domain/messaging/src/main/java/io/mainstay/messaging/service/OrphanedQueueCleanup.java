@@ -14,7 +14,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Deletes queues that lay on one node only, and that node was taken out of the cluster. Any node does it: twice is once. One thread.
+/// Deletes queues whose only replica was on a node that has been removed from the cluster. Every
+/// node does this; the deletion is idempotent. Confined to one thread.
 final class OrphanedQueueCleanup {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrphanedQueueCleanup.class);
@@ -23,10 +24,10 @@ final class OrphanedQueueCleanup {
     private final Supplier<TopologyView> topology;
     private final BiConsumer<QueueView, Consumer<TopologyOutcome>> delete;
 
-    /// Nodes whose queues are gone.
+    /// The removed nodes whose queues have been deleted.
     private volatile Set<Integer> cleanedNodes = Set.of();
 
-    /// @param removedNodes raft ids of nodes that do not come back
+    /// @param removedNodes supplies the raft ids of permanently removed nodes
     OrphanedQueueCleanup(
             Supplier<Set<Integer>> removedNodes,
             Supplier<TopologyView> topology,
@@ -36,7 +37,7 @@ final class OrphanedQueueCleanup {
         this.delete = delete;
     }
 
-    /// Now and then.
+    /// Called periodically.
     void deleteOrphanedQueues() {
         Set<Integer> current = removedNodes.get();
         if (current.equals(cleanedNodes)) {
@@ -59,7 +60,7 @@ final class OrphanedQueueCleanup {
                     queue.name(),
                     queue.vhost());
         } else {
-            // Again, at the next look.
+            // Retry at the next check.
             cleanedNodes = Set.of();
         }
     }

@@ -11,20 +11,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The queues of the topology as dispatchers know them, those of delayed exchanges among them, to tell what is new. Apply thread only.
+/// Tracks the queues that the dispatchers know, including delay queues, and computes how each new
+/// topology view differs. Confined to the apply thread.
 public final class QueueDiffTracker {
 
     private final Map<String, VhostView> vhosts = new HashMap<>();
     private long created;
     private long deleted;
 
-    /// What differs, by group.
+    /// The differences for one raft group.
     ///
-    /// @param changed queues that are new or have other properties
-    /// @param deletedIds ids
+    /// @param changed queues that are new or have different properties
+    /// @param deletedIds the ids of deleted queues
     public record QueueDiff(List<QueueView> changed, List<Long> deletedIds) {}
 
-    /// Takes the view over and returns what is otherwise than before. What did not change costs nothing, however many queues there are.
+    /// Adopts the view and returns its differences from the previous one, by raft group. Unchanged
+    /// queues cost nothing, however many there are.
     public Map<Integer, QueueDiff> update(TopologyView view) {
         Map<Integer, QueueDiff> diffs = new TreeMap<>();
         for (VhostView vhost : view.vhosts()) {
@@ -61,17 +63,17 @@ public final class QueueDiffTracker {
         removed.values().forEach(queue -> recordDeleted(queue, diffs));
     }
 
-    /// Not one of those that wait behind an exchange.
+    /// Whether the queue is visible to clients, unlike the queue of a delayed exchange.
     private static boolean isClientQueue(QueueView queue) {
         return queue.type() != QueueView.Type.DELAYED;
     }
 
-    /// Queues of clients that were new in a view.
+    /// The number of client queues that were added by views so far.
     long createdCount() {
         return created;
     }
 
-    /// Queues of clients that a view had no more.
+    /// The number of client queues that were removed by views so far.
     long deletedCount() {
         return deleted;
     }
@@ -96,7 +98,7 @@ public final class QueueDiffTracker {
                 group, g -> new QueueDiff(new ArrayList<>(), new ArrayList<>()));
     }
 
-    /// Those that live in that raft group.
+    /// Returns the queues that are stored in the raft group.
     public Collection<QueueView> queuesInGroup(int group) {
         List<QueueView> found = new ArrayList<>();
         for (VhostView vhost : vhosts.values()) {

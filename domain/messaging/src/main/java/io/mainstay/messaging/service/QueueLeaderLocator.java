@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/// Where this node finds queues that it may not have.
+/// Locates the leaders of raft groups with queues, including groups that have no replica on this
+/// node.
 final class QueueLeaderLocator implements QueueClusterView {
 
     private final HostedQueueGroups hosted;
@@ -27,7 +28,8 @@ final class QueueLeaderLocator implements QueueClusterView {
         this.topology = topology;
     }
 
-    /// Of a group without a member here any node may know more.
+    /// For a replicated group without a local replica, tries the nodes round-robin, since any of
+    /// them may know the leader.
     @Override
     public @Nullable Leader leader(int group) {
         HostedQueueGroup hostedGroup = hosted.find(group);

@@ -16,10 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
-/// Clients of other nodes: asked for when somebody looks, and closed there. Thread-safe.
+/// Fetches the client connections of other nodes on demand, and forwards requests to close them.
+/// Thread-safe.
 final class RemoteClientConnections {
 
-    /// @param channel 0: the whole connection
+    /// @param channel the channel to close, or 0 for the whole connection
     private record Close(String id, int channel, String reason) {}
 
     private static final RpcMethod<Close, Boolean> CLOSE_RPC =
@@ -48,9 +49,9 @@ final class RemoteClientConnections {
     private final IntPredicate reachable;
     private final IntFunction<String> nodeNames;
 
-    /// @param local clients of this node, of which others may ask
-    /// @param reachable whether a node can be
-    /// @param nodeNames of nodes
+    /// @param local this node's connections, which other nodes may request
+    /// @param reachable tests whether a node is reachable
+    /// @param nodeNames maps a node id to its name
     RemoteClientConnections(PeerRpc rpc, ClientConnections local, IntPredicate reachable, IntFunction<String> nodeNames) {
         this.rpc = rpc;
         this.reachable = reachable;
@@ -75,7 +76,7 @@ final class RemoteClientConnections {
         }
     }
 
-    /// Those of all other nodes that answer, by node.
+    /// Fetches the connections of all other nodes that respond, ordered by node.
     CompletableFuture<List<ClientConnection>> fetchAll() {
         CompletableFuture<List<ClientConnection>> all =
                 CompletableFuture.completedFuture(List.of());
@@ -115,7 +116,7 @@ final class RemoteClientConnections {
                 });
     }
 
-    /// A connection to another node, as it was there.
+    /// A snapshot of a connection to another node.
     private final class RemoteConnection implements ClientConnection {
         private final int nodeId;
         private final ConnectionPage.ConnectionSnapshot snapshot;

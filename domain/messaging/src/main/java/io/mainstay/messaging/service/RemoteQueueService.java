@@ -27,8 +27,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// Queues of raft groups that any node may lead, and those that this one leads as all reach them. A group without replicas has one node: an exclusive or non-durable queue lies
-/// with the one that declared it, every other with the first node.
+/// Connects this node's clients to queues that any node may lead, and serves the queues that this
+/// node leads to all nodes.
+///
+/// An unreplicated raft group is hosted on one node. An exclusive or non-durable queue is on the
+/// node that declared it, and any other unreplicated queue is on the first node.
 final class RemoteQueueService implements AutoCloseable {
 
     private static final Duration PING_INTERVAL = Duration.ofSeconds(1);
@@ -42,11 +45,12 @@ final class RemoteQueueService implements AutoCloseable {
     private final ProposalBufferPool buffers = new ProposalBufferPool();
     private final UploadIdGenerator uploads;
 
-    /// @param self raft id of this node
-    /// @param kind of calls that are messaging's alone
-    /// @param localQueues what this node has
-    /// @param nodes raft ids of all whose clients may use queues that are led here
-    /// @param timeout how long clients wait for a queue that nobody leads
+    /// @param self this node's raft id
+    /// @param kind the kind of peer call that is reserved for messaging
+    /// @param localQueues the queues on this node
+    /// @param nodes supplies the raft ids of all nodes whose clients may use queues led by this
+    ///     node
+    /// @param timeout how long clients wait for a queue without a leader
     RemoteQueueService(
             int self,
             PeerCalls calls,
@@ -69,14 +73,16 @@ final class RemoteQueueService implements AutoCloseable {
         this.pings = platform.threads().every("mainstay-far-pings", PING_INTERVAL, link::tick);
     }
 
-    /// Asks for the next [#tick] within milliseconds when somebody begins to wait for it.
+    /// Sets the callback that requests a [#tick] within milliseconds when a client starts to wait
+    /// for one.
     void setTickRequester(Runnable requestTick) {
         remoteSessions.setTickTrigger(requestTick);
     }
 
-    /// Called every some milliseconds as long as somebody waits: so long clients wait at most until they go on where a queue is led anew.
+    /// Called every few milliseconds while anything is waiting. That interval bounds the delay
+    /// until clients resume on a queue's new leader.
     ///
-    /// @return whether there is anybody to wait
+    /// @return whether anything is still waiting
     boolean tick() {
         remoteSessions.tick();
         unackedRecovery.tick();
@@ -84,7 +90,7 @@ final class RemoteQueueService implements AutoCloseable {
         return remoteSessions.hasPendingWork() || unackedRecovery.isInProgress() || servedSessions.hasPendingWork();
     }
 
-    /// Whether somebody is known who leads the group and can be reached.
+    /// Whether the group has a known, reachable leader.
     boolean isLeaderReachable(int group) {
         return remoteSessions.hasReachableLeader(group);
     }
@@ -94,15 +100,15 @@ final class RemoteQueueService implements AutoCloseable {
         return remoteSessions.session(group, executor);
     }
 
-    /// As above, for a raft group that only this node can lead, until others can.
+    /// Opens a session for a raft group that only this node can lead until other nodes join.
     ///
-    /// @param localSession the connection's session at this node
+    /// @param localSession the connection's session on this node
     /// @param isSingleNode whether there is no other node
     LeaderSession openLeaderSession(int group, LocalQueueSession localSession, Executor executor, BooleanSupplier isSingleNode) {
         return remoteSessions.session(group, localSession, executor, isSingleNode);
     }
 
-    /// The way of messages into a log that another node may lead.
+    /// Returns the command log of a group that another node may lead.
     QueueCommandLog log(int group) {
         return remoteSessions.log(group);
     }
@@ -113,12 +119,12 @@ final class RemoteQueueService implements AutoCloseable {
 
     /// See [io.mainstay.messaging.queue.leader.DispatcherContext#awaitUnackedRecovery].
     ///
-    /// @param term in which this node leads the group
+    /// @param term the term in which this node leads the group
     boolean awaitUnackedRecovery(int group, int term, Runnable then) {
         return unackedRecovery.start(group, term, then);
     }
 
-    /// This node leads the group no more.
+    /// Called when this node loses the group's leadership.
     void onLeadershipLost(int group) {
         servedSessions.onLeadershipLost(group);
     }

@@ -15,17 +15,17 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Numbers of queues as other nodes know them, some seconds old. Thread-safe.
+/// Caches the queue stats that other nodes report. They may be a few seconds old. Thread-safe.
 final class RemoteQueueStatsCache {
 
     private final PeerRpc rpc;
     private final RpcMethod<Long, QueueStatsPage> rpcType;
 
-    /// By node; each replaced as a whole.
+    /// Stats by node, then by queue id. Each node's map is replaced as a whole.
     private final Map<Integer, Map<Long, QueueStats>> byNode = new ConcurrentHashMap<>();
 
-    /// @param rpcType which numbers
-    /// @param localStats what this node tells of them, by id
+    /// @param rpcType selects which stats are exchanged
+    /// @param localStats supplies the stats that this node reports, by queue id
     RemoteQueueStatsCache(
             PeerRpc rpc,
             RpcMethod<Long, QueueStatsPage> rpcType,
@@ -36,7 +36,7 @@ final class RemoteQueueStatsCache {
                 rpcType, (node, afterId, done) -> done.accept(QueueStatsPage.of(localStats.get(), afterId)));
     }
 
-    /// Asks all others; called every some seconds.
+    /// Polls all other nodes. Called every few seconds.
     void refresh() {
         byNode.keySet().retainAll(rpc.transport().others());
         rpc.transport().others().forEach(node -> fetchPage(node, -1, new TreeMap<>()));
@@ -59,7 +59,7 @@ final class RemoteQueueStatsCache {
                                 }));
     }
 
-    /// What each node that knows the queue told of it.
+    /// Returns the queue's stats from every node that reported it.
     List<QueueStats> fromAllNodes(long queue) {
         return byNode.values().stream()
                 .map(nodeStats -> nodeStats.get(queue))
@@ -67,7 +67,7 @@ final class RemoteQueueStatsCache {
                 .toList();
     }
 
-    /// `null` if no node has told of the queue.
+    /// Returns the queue's stats, or `null` if no node has reported it.
     @Nullable QueueStats find(long queue) {
         for (Map<Long, QueueStats> nodeStats : byNode.values()) {
             QueueStats stats = nodeStats.get(queue);

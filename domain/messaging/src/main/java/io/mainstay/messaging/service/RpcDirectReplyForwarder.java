@@ -16,16 +16,18 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// [DirectReplyForwarder] as questions, which arrive in their order: a large reply goes in pieces.
+/// Implements [DirectReplyForwarder] with peer RPCs, which arrive in order. A large reply is split
+/// into chunks.
 final class RpcDirectReplyForwarder implements DirectReplyForwarder {
 
     private static final int CHUNK_BYTES = 512 << 10;
 
-    /// Replies of which some pieces have come. Of a node that is gone the rest never comes.
+    /// Bounds the partially received replies, because the remaining chunks from a failed node never
+    /// arrive.
     private static final int MAX_PARTIAL_REPLIES = 256;
 
-    /// @param reply different for each of a node's process
-    /// @param bytes of the message, from where the piece before ended
+    /// @param reply the reply's id, unique within the sending process
+    /// @param bytes the part of the message that follows the previous chunk
     private record ReplyChunk(long reply, String name, boolean last, ByteBuffer bytes) {}
 
     private record PartialReplyKey(int node, long reply) {}
@@ -86,7 +88,7 @@ final class RpcDirectReplyForwarder implements DirectReplyForwarder {
     private final PeerRpc rpc;
     private final AtomicLong lastReplyId;
 
-    /// Guarded by itself.
+    /// Guarded by its own monitor.
     private final Map<PartialReplyKey, ByteArrayOutputStream> partialReplies =
             new LinkedHashMap<>() {
                 @Override
@@ -96,7 +98,7 @@ final class RpcDirectReplyForwarder implements DirectReplyForwarder {
                 }
             };
 
-    /// @param idSeed where numbers of this process begin
+    /// @param idSeed a random start for this process's reply ids
     RpcDirectReplyForwarder(PeerRpc rpc, long idSeed) {
         this.rpc = rpc;
         this.lastReplyId = new AtomicLong(idSeed >>> 2);

@@ -15,19 +15,20 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// The change that a node begins with. While a cluster is busy or elects a leader it may come to nothing, and is made again; done twice it does no harm.
+/// Applies the topology change that a node makes at startup. The change can fail while the cluster
+/// is busy or electing a leader, so it is retried. It is idempotent.
 final class StartupChangeRetrier {
 
     private static final long RETRY_BACKOFF_MS = 200;
 
     private StartupChangeRetrier() {}
 
-    /// Returns when it is done.
+    /// Blocks until the change is applied.
     ///
-    /// @param timeout how long it is tried while all nodes answer
-    /// @param peersUnreachable whether some do not: they are waited for as long as it takes, since
-    ///     a start anew would not find more of them
-    /// @throws IOException with a sentence for people
+    /// @param timeout how long to retry while all nodes are reachable
+    /// @param peersUnreachable whether any node is unreachable; retries then continue indefinitely,
+    ///     because a restart would not reach more nodes
+    /// @throws IOException with a message for the operator
     static void applyWithRetry(
             Supplier<CompletableFuture<TopologyOutcome>> change,
             Duration timeout,

@@ -10,35 +10,37 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Numbers of readers that nodes serve from their own copies of streams, of which the nodes that lead these know nothing. Thread-safe.
+/// Collects the stats of stream consumers that nodes serve from their local replicas. A stream's
+/// leader does not know about these consumers. Thread-safe.
 final class StreamReaderStats {
 
-    /// By stream.
+    /// By stream id.
     private final Map<Long, QueueStats> localStats = new ConcurrentHashMap<>();
 
     private volatile @Nullable RemoteQueueStatsCache remoteStats;
 
-    /// Knows those of other nodes from here on, and tells them its own.
+    /// Starts exchanging these stats with the other nodes.
     ///
-    /// @return to be [refreshed][RemoteQueueStatsCache#refresh] every some seconds
+    /// @return the cache, which the caller must [refresh][RemoteQueueStatsCache#refresh] every few
+    ///     seconds
     RemoteQueueStatsCache startClusterSync(PeerRpc rpc) {
         RemoteQueueStatsCache remote = new RemoteQueueStatsCache(rpc, QueueStatsPage.REPLICA_READER_STATS, () -> new TreeMap<>(localStats));
         remoteStats = remote;
         return remote;
     }
 
-    /// @return what they were before
+    /// @return the previous stats
     QueueStats put(long stream, QueueStats readers) {
         QueueStats before = localStats.put(stream, readers);
         return before == null ? QueueStats.NONE : before;
     }
 
-    /// It is deleted.
+    /// Removes the stats of a deleted stream.
     void remove(long stream) {
         localStats.remove(stream);
     }
 
-    /// @param leaderStats numbers of the stream as its leader has them
+    /// @param leaderStats the stream's stats as reported by its leader
     QueueStats addTo(long stream, QueueStats leaderStats) {
         QueueStats sum = add(leaderStats, localStats.get(stream));
         RemoteQueueStatsCache remote = remoteStats;

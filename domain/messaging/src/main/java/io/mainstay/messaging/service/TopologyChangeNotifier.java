@@ -14,7 +14,8 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/// Tells this node's dispatchers, clients and figures of each new topology. Apply thread, but for what says otherwise.
+/// Notifies this node's dispatchers, client connections and counters of each new topology view.
+/// Confined to the apply thread, unless a method says otherwise.
 final class TopologyChangeNotifier implements TopologyMachine.Watcher {
 
     private final HostedQueueGroups hosted;
@@ -22,7 +23,7 @@ final class TopologyChangeNotifier implements TopologyMachine.Watcher {
     private final TrafficCounters traffic;
     private final QueueDiffTracker queueTracker = new QueueDiffTracker();
 
-    /// Between the two calls for a view.
+    /// Holds the diffs of one view between the two watcher callbacks.
     private Map<Integer, QueueDiffTracker.QueueDiff> diffs = Map.of();
 
     private volatile long revision = -1;
@@ -34,29 +35,31 @@ final class TopologyChangeNotifier implements TopologyMachine.Watcher {
         this.traffic = traffic;
     }
 
-    /// Takes over what was there before the first change.
+    /// Adopts the view that exists before the first change.
     void initialize(TopologyView current) {
         queueTracker.update(current);
         revision = current.revision();
     }
 
-    /// Up to which change of the topology the dispatchers know it. Any thread.
+    /// Returns the topology revision that the dispatchers have seen. May be called from any thread.
     long revision() {
         return revision;
     }
 
-    /// Queues of the raft group.
+    /// Returns the queues of a raft group.
     Collection<QueueView> queuesOf(int group) {
         return queueTracker.queuesInGroup(group);
     }
 
-    /// Tells the other nodes, too, from here on. Any thread.
+    /// Also reports visible revisions to the other nodes from now on. May be called from any
+    /// thread.
     void setClusterTopology(ClusterWideTopology target) {
         clusterTopology = target;
         target.onVisibleLocally(revision);
     }
 
-    /// What is published to a queue by whoever sees it first comes behind its opening in the log.
+    /// Opens new queues before they become visible, so that every publish follows the queue's
+    /// opening entry in the log.
     @Override
     public void beforeVisible(TopologyView next) {
         long created = queueTracker.createdCount();

@@ -8,13 +8,14 @@ import io.mainstay.messaging.queue.ingress.QueueCommandLog;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Whoever leads a raft group with queues from now on reads the topology before it serves them: its own view may be older than the group, and a queue that it does not know
-/// would be deleted with its messages, or what is published to it would be in no queue.
+/// Makes the new leader of a raft group read the latest topology before it serves the group's
+/// queues. Its local view may be older than the group's state. Without the read, it would delete a
+/// queue that it does not know yet, with its messages, or lose messages published to that queue.
 ///
 /// ```
-/// the group is led here → a linearizable read of `meta` → the dispatcher is told → messages are taken
+/// leadership gained → linearizable read of `meta` → dispatcher notified → messages accepted
 /// ```
-/// Apply thread, but for what says otherwise.
+/// Confined to the apply thread, unless a method says otherwise.
 final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCommandLog {
 
     private static final int NOT_LEADER_TERM = -1;
@@ -25,15 +26,15 @@ final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCo
     private final List<Runnable> waiters = new ArrayList<>();
     private int term = NOT_LEADER_TERM;
 
-    /// Whether the one behind knows that the group is led here.
+    /// Whether the delegate has been notified that this node leads the group.
     private boolean delegateNotified;
 
     private volatile boolean serving;
 
-    /// A read failed, as `meta` has no leader.
+    /// Set when a read failed because `meta` has no leader.
     private volatile boolean retryRead;
 
-    /// @param delegate told of leadership when the topology is known
+    /// @param delegate notified of leadership once the topology is up to date
     TopologyReadBarrier(RaftGroup meta, RaftGroup group, RaftGroup.LeadershipListener delegate) {
         this.meta = meta;
         this.group = group;
@@ -55,7 +56,8 @@ final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCo
         if (readTerm == term && !delegateNotified) {
             delegateNotified = true;
             delegate.onLeadershipGained(term);
-            // Behind what it wrote into the log: queues that are new there.
+            // Accept proposals only now, so that they follow the delegate's log entries that open
+            // new queues.
             serving = true;
             runWaiters();
         }
@@ -77,7 +79,7 @@ final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCo
         waiters.clear();
     }
 
-    /// Runs `then` once the queues of the group are served here, or it is known that another node leads it.
+    /// Runs `then` once this node serves the group's queues, or is known not to be its leader.
     void whenReadyOrNotLeader(Runnable then) {
         if (delegateNotified || term == NOT_LEADER_TERM) {
             then.run();
@@ -86,7 +88,7 @@ final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCo
         }
     }
 
-    /// Now and then; any thread.
+    /// Retries a failed read. Called periodically from any thread.
     void tick() {
         if (retryRead) {
             retryRead = false;
@@ -100,7 +102,8 @@ final class TopologyReadBarrier implements RaftGroup.LeadershipListener, QueueCo
         }
     }
 
-    /// Takes messages for queues that the log knows. Any thread.
+    /// Accepts a proposal only once the group's log contains its queues. May be called from any
+    /// thread.
     @Override
     public void propose(Proposal proposal) {
         if (serving) {

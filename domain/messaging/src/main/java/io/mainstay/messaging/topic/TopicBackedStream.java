@@ -5,14 +5,14 @@ import io.mainstay.messaging.topology.rules.TopicArgument;
 
 import org.jspecify.annotations.Nullable;
 
-/// A stream that shows a topic.
+/// A stream that exposes the records of a topic.
 ///
-/// @param partition [#ALL_PARTITIONS], or the only one that it shows
+/// @param partition the only partition that it exposes, or [#ALL_PARTITIONS]
 record TopicBackedStream(QueueView stream, String topic, int partition) {
 
     static final int ALL_PARTITIONS = -1;
 
-    /// `null`: it is a queue or stream of its own.
+    /// Returns `null` for an ordinary queue or stream.
     static @Nullable TopicBackedStream of(QueueView queue) {
         if (!isTopicBacked(queue)) {
             return null;

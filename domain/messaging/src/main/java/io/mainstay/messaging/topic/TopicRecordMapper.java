@@ -20,16 +20,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Messages as records and records as messages, as the page about AMQP has it for users.
+/// Converts AMQP messages to topic records and back, following the mapping in the AMQP
+/// documentation.
 final class TopicRecordMapper {
 
-    /// The record's key, in both directions.
+    /// The message header that carries the record's key, in both directions.
     static final String KEY_HEADER = "x-key";
 
-    /// Of a record without a value, which deletes its key in a compacted topic.
+    /// The message header that marks a tombstone: a record without a value, which deletes its key
+    /// in a compacted topic.
     static final String NO_VALUE_HEADER = "x-no-value";
 
-    /// Names of record headers that stand for what a message has beside its headers.
+    /// The prefix of the record headers that carry a message's properties, exchange and routing
+    /// key.
     private static final String AMQP_PREFIX = "amqp.";
 
     private static final String EXCHANGE = AMQP_PREFIX + "exchange";
@@ -41,9 +44,10 @@ final class TopicRecordMapper {
 
     private TopicRecordMapper() {}
 
-    // --- to the topic ----------------------------------------------------------------------------
+    // --- message to record -----------------------------------------------------------------------
 
-    /// @param nowMs Unix time, which becomes the record's: what publishers call a time stamp may be anything
+    /// @param nowMs the Unix time to use as the record's timestamp; the publisher's own timestamp
+    ///     may hold any value
     static Entry toRecord(OutgoingMessage message, long nowMs) {
         MessageProperties properties = parseProperties(message.properties());
         FieldTable headers = properties.headers();
@@ -116,7 +120,7 @@ final class TopicRecordMapper {
         };
     }
 
-    /// Numbers and times as their digits; what is nested as `[a, b]` and `{a=1, b=2}`.
+    /// Formats numbers and timestamps as digits, arrays as `[a, b]` and tables as `{a=1, b=2}`.
     private static String text(Object value) {
         return switch (value) {
             case FieldValue.UnsignedByte(int number) -> Integer.toString(number);
@@ -148,7 +152,7 @@ final class TopicRecordMapper {
         }
     }
 
-    // --- from the topic --------------------------------------------------------------------------
+    // --- record to message -----------------------------------------------------------------------
 
     static StoredMessage toMessage(String stream, Entry record) {
         byte[] key = record.key();
@@ -207,7 +211,7 @@ final class TopicRecordMapper {
         return null;
     }
 
-    /// Anybody may write such headers: what is no number where one belongs is left out.
+    /// Any producer can write these headers, so a malformed numeric value is ignored.
     private static MessageProperties withProperty(
             MessageProperties properties, Property property, byte[] value) {
         String text = new String(value, StandardCharsets.UTF_8);
@@ -225,7 +229,7 @@ final class TopicRecordMapper {
         };
     }
 
-    /// Text if it is some, otherwise bytes.
+    /// Returns a string if the value is valid UTF-8, otherwise bytes.
     private static Object toHeaderValue(byte[] value) {
         String text = text(value);
         return text == null ? new FieldValue.Bytes(value) : text;

@@ -23,7 +23,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// One consumer of a stream that shows a topic: reads its partition piece by piece and gives what there is room for. Event loop only, but for what it is told.
+/// A consumer of a topic-backed stream. Reads its partition in batches and delivers as many records
+/// as the consumer has capacity for. Confined to the event loop, except for the callbacks from the
+/// topic.
 final class TopicStreamConsumer implements QueueConsumer {
 
     private static final int FETCH_BYTES = 256 << 10;
@@ -35,7 +37,7 @@ final class TopicStreamConsumer implements QueueConsumer {
     private final DeliveryListener listener;
     private final Executor executor;
 
-    /// What was read and not given yet.
+    /// The records that were read but not yet delivered.
     private final ArrayDeque<Entry> readAhead = new ArrayDeque<>();
 
     private final TreeSet<Long> unacked = new TreeSet<>();
@@ -45,7 +47,7 @@ final class TopicStreamConsumer implements QueueConsumer {
     private volatile long deliveryOffset = -1;
     private boolean reading;
 
-    /// Whether the listener is told at the moment; it may settle what it gets.
+    /// Guards against reentry: the listener may settle a message while it is being delivered.
     private boolean delivering;
 
     private boolean closed;
@@ -64,7 +66,7 @@ final class TopicStreamConsumer implements QueueConsumer {
         this.executor = executor;
     }
 
-    // --- where it begins -------------------------------------------------------------------------
+    // --- subscribing -----------------------------------------------------------------------------
 
     void start() {
         topics.ensureTopic(source.topic()).thenAccept(error -> runOnEventLoop(() -> onTopicOpened(error)));
@@ -122,7 +124,7 @@ final class TopicStreamConsumer implements QueueConsumer {
         deliverAndRead();
     }
 
-    /// Any thread.
+    /// Called on any thread.
     private void onPartitionChanged() {
         if (wakeupPending.compareAndSet(false, true)) {
             runOnEventLoop(
@@ -133,7 +135,7 @@ final class TopicStreamConsumer implements QueueConsumer {
         }
     }
 
-    // --- what it gives ---------------------------------------------------------------------------
+    // --- delivering ------------------------------------------------------------------------------
 
     private void deliverAndRead() {
         if (closed || delivering) {
@@ -200,7 +202,7 @@ final class TopicStreamConsumer implements QueueConsumer {
         listener.onCancelled(this, reason);
     }
 
-    // --- what it is asked ------------------------------------------------------------------------
+    // --- QueueConsumer ---------------------------------------------------------------------------
 
     @Override
     public QueueView queue() {
@@ -212,7 +214,7 @@ final class TopicStreamConsumer implements QueueConsumer {
         return deliveryOffset;
     }
 
-    /// However it ends, a delivery makes room for the next one.
+    /// Every kind of settlement only frees capacity for the next delivery.
     @Override
     public void settle(long first, long last, Settlement settlement) {
         unacked.subSet(first, true, last, true).clear();
@@ -266,7 +268,7 @@ final class TopicStreamConsumer implements QueueConsumer {
         try {
             executor.execute(event);
         } catch (RejectedExecutionException e) {
-            // The event loop has ended, and its connections with it.
+            // The event loop has shut down, and its connections are closed.
         }
     }
 }

@@ -16,20 +16,21 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
-/// What one connection publishes to topics: messages of one turn go to a partition as one batch. Event loop only.
+/// Publishes one connection's messages to topics. The messages of one event-loop iteration are sent
+/// as one batch per partition. Confined to the event loop.
 final class TopicStreamPublisher {
 
-    /// A batch that is as large goes before the turn is over.
+    /// A batch that reaches this size is sent before the iteration ends.
     private static final int BATCH_BYTES = 512 << 10;
 
-    /// What a record takes beside key, value and headers, at most.
+    /// The maximum size of a record apart from its key, value and headers.
     private static final int OVERHEAD_BYTES = 64;
 
     private final Supplier<@Nullable TopicRecordAccess> topics;
     private final Executor executor;
     private final Map<PartitionKey, Batch> openBatches = new LinkedHashMap<>();
 
-    /// Messages for topics that are being made.
+    /// The messages that wait for their topic to be created, by topic.
     private final Map<String, List<PendingRecord>> awaitingTopic = new LinkedHashMap<>();
 
     private long pendingBytes;
@@ -145,7 +146,8 @@ final class TopicStreamPublisher {
                 outcome -> runOnEventLoop(() -> onBatchOutcome(access, partitionKey, messages, outcome)));
     }
 
-    /// One that cannot be stored takes the others of its batch with it: they go again, each for itself.
+    /// One invalid record causes its whole batch to be rejected, so the records are then retried
+    /// individually.
     private void onBatchOutcome(
             TopicRecordAccess access, PartitionKey partitionKey, List<PendingRecord> messages, PublishOutcome outcome) {
         if (outcome == PublishOutcome.REJECTED && messages.size() > 1) {
@@ -163,7 +165,7 @@ final class TopicStreamPublisher {
         pending.listener.onPublishOutcome(pending.sequence, outcome);
     }
 
-    /// What was published goes its way, and nobody is told.
+    /// Sends the buffered messages. Their listeners are no longer notified.
     void close() {
         flush();
         closed = true;
@@ -173,7 +175,7 @@ final class TopicStreamPublisher {
         try {
             executor.execute(event);
         } catch (RejectedExecutionException e) {
-            // The event loop has ended, and its connections with it.
+            // The event loop has shut down, and its connections are closed.
         }
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/// Streams that show topics, for all sessions of the node. Thread-safe.
+/// Provides topic-backed streams to all sessions of the node. Thread-safe.
 public final class TopicStreamService {
 
     private final Clock clock;
@@ -24,13 +24,13 @@ public final class TopicStreamService {
         this.clock = clock;
     }
 
-    /// @param access gives `null` until the log has started: nothing can be published to topics
-    ///     before
+    /// @param access supplies `null` until the topics domain has started; publishing to topics
+    ///     fails until then
     public void setRecordAccess(Supplier<@Nullable TopicRecordAccess> access) {
         records = access;
     }
 
-    /// Puts topics over a session that knows queues only.
+    /// Adds support for topic-backed streams to a session that handles only queues.
     public QueueSession wrap(QueueSession queues, Executor executor) {
         return new TopicStreamSession(queues, this, executor);
     }
@@ -43,7 +43,7 @@ public final class TopicStreamService {
         return clock.wallMs();
     }
 
-    /// Of a stream that shows a topic; `null`: it does not.
+    /// Returns the stats of a topic-backed stream, or `null` for any other queue.
     public @Nullable QueueStats stats(QueueView queue) {
         TopicBackedStream stream = TopicBackedStream.of(queue);
         TopicRecordAccess access = stream == null ? null : records();

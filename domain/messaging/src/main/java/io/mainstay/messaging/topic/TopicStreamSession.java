@@ -23,15 +23,15 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// A [QueueSession] that brings to topics, and gets from them, what concerns a [TopicBackedStream];
-/// everything else goes to the session below it. Event loop only.
+/// A [QueueSession] decorator that handles the operations on a [TopicBackedStream] through its
+/// topic, and delegates all others. Confined to the event loop.
 final class TopicStreamSession implements QueueSession {
 
     private final QueueSession delegate;
     private final TopicStreamService streams;
     private final Executor executor;
 
-    /// Made when it is used first: most connections know no topic.
+    /// Created on first use, because most connections never use a topic.
     private @Nullable TopicStreamPublisher publisher;
 
     private final List<TopicStreamConsumer> consumers = new ArrayList<>();
@@ -127,7 +127,7 @@ final class TopicStreamSession implements QueueSession {
         return topicConsumer;
     }
 
-    /// Refused for every stream by the session below.
+    /// The delegate rejects this for every stream.
     @Override
     public void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done) {
         delegate.get(queue, autoAck, done);
@@ -138,7 +138,7 @@ final class TopicStreamSession implements QueueSession {
         delegate.settleFetched(queue, sequences, settlement);
     }
 
-    /// Of a topic the oldest records.
+    /// Returns the oldest records of a topic-backed stream.
     @Override
     public void peek(
             QueueView queue,
@@ -182,13 +182,13 @@ final class TopicStreamSession implements QueueSession {
                 .toList();
     }
 
-    /// Refused for every stream by the session below.
+    /// The delegate rejects this for every stream.
     @Override
     public void purge(QueueView queue, Consumer<CountOutcome> done) {
         delegate.purge(queue, done);
     }
 
-    /// The stream goes, the topic stays.
+    /// Deletes the stream but keeps its topic.
     @Override
     public void delete(
             QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done) {
@@ -205,7 +205,8 @@ final class TopicStreamSession implements QueueSession {
         }
     }
 
-    /// Topics first: if something fails, what was to be settled comes again, and nothing is lost.
+    /// Writes to topics first. If that fails, the messages that were to be settled are redelivered,
+    /// so nothing is lost.
     @Override
     public void commit(Transaction transaction, Consumer<Boolean> done) {
         if (transaction.publishes().stream().noneMatch(each -> hasTopicTarget(each.targets()))
@@ -277,11 +278,11 @@ final class TopicStreamSession implements QueueSession {
         try {
             executor.execute(event);
         } catch (RejectedExecutionException e) {
-            // The event loop has ended, and its connections with it.
+            // The event loop has shut down, and its connections are closed.
         }
     }
 
-    /// Numbers of a stream that shows a topic.
+    /// Computes the stats of a topic-backed stream from its partitions.
     static QueueStats sumStats(List<Offsets> partitions) {
         long ready = 0;
         long bytes = 0;

@@ -1,6 +1,6 @@
-/// Streams that show topics: a stream with the argument `x-topic` holds nothing itself. What is
-/// published to it becomes records of the topic, and its readers get the topic's records as
-/// messages. Begin with [io.mainstay.messaging.topic.TopicStreamSession].
+/// Topic-backed streams. A stream with the argument `x-topic` stores nothing itself: published
+/// messages become records of the topic, and its consumers receive the topic's records as messages.
+/// Start with [TopicStreamSession].
 @NullMarked
 package io.mainstay.messaging.topic;
 

@@ -12,7 +12,7 @@ import java.util.Map;
 
 class DelayHeaderTest {
 
-    /// A header, the milliseconds that it means, and the header of the message that has waited.
+    /// Each case has a header value, the delay that it means, and the header value after the delay.
     static List<Arguments> values() {
         return List.of(
                 Arguments.of((byte) 5, 5L, (byte) -5),

@@ -116,7 +116,7 @@ class FieldTableCodecTest {
                 .hasMessageContaining("decimal");
     }
 
-    /// Whatever the bytes, checking and reading agree, and nothing but the one exception comes out.
+    /// For any input, validation and decoding agree, and only [FieldTableException] is thrown.
     @Test
     void mutatedTablesAreDecodedOrRejected() {
         byte[] seed = FieldTableCodec.encode(ofEveryType());
@@ -137,7 +137,7 @@ class FieldTableCodecTest {
         } catch (FieldTableException refused) {
             return false;
         } catch (IllegalArgumentException notWritable) {
-            // A name of 255 bytes that are not UTF-8 grows when it is read.
+            // A 255-byte name with invalid UTF-8 grows when it is decoded.
             return true;
         }
     }

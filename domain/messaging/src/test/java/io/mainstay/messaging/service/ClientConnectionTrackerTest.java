@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Which connections end with their virtual host.
+/// Tests which connections are closed when a virtual host is deleted.
 class ClientConnectionTrackerTest {
 
     private final TopologyFixture machines = new TopologyFixture(1);

@@ -23,12 +23,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// A change is answered when the other nodes have said that they show it, and not earlier.
+/// Tests that a change completes only after the other nodes have confirmed that it is visible.
 class ClusterWideTopologyTest {
 
     private static final ByteBuffer YES = ByteBuffer.allocate(1).put(0, (byte) 1);
 
-    /// Answers changes when the test says so.
+    /// Completes changes under the test's control.
     private static final class FakeLocalTopology implements Topology {
         final Queue<CompletableFuture<TopologyOutcome>> changes = new ArrayDeque<>();
         private long revision;
@@ -61,7 +61,7 @@ class ClusterWideTopologyTest {
         }
     }
 
-    /// One other node, which answers when the test says so.
+    /// A single peer that responds under the test's control.
     private static final class FakePeer implements RpcTransport {
         final Queue<CompletableFuture<ByteBuffer>> requests = new ArrayDeque<>();
 

@@ -32,13 +32,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The leadership of a queue is handed over, and its leader ends: clients go on with the next one.
+/// Tests that clients continue with the next leader after a queue's leadership is transferred or
+/// its leader stops.
 class LeaderChangeTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int MESSAGES = 600;
 
-    /// One in so many stays in hand, fewer than the prefetch.
+    /// One in this many messages is left unacked. The total stays below the prefetch.
     private static final int UNACKED_EVERY = 50;
 
     @TempDir Path directory;
@@ -120,7 +121,7 @@ class LeaderChangeTest {
         session.flush();
     }
 
-    /// Publishes at one node and consumes at another, while something happens.
+    /// Publishes on one node and consumes on another during a disruption.
     private void publishAndConsumeDuring(String name, MessagingTestNode publishing, MessagingTestNode consuming, Disruption event)
             throws Exception {
         received.clear();
@@ -159,7 +160,7 @@ class LeaderChangeTest {
         nodes.transferLeadershipTo(1 + (time + 1) % nodes.size());
     }
 
-    /// They asked their own node directly until then.
+    /// Until then, these clients used their own node directly.
     @Test
     void clientsConnectedBeforeReplicationSurviveFailover() throws Exception {
         MessagingTestNode first = nodes.node(1);
@@ -180,7 +181,7 @@ class LeaderChangeTest {
     void clientsContinueWithTheNextLeader() throws Exception {
         nodes.promoteAllToVoters();
         MessagingTestNode first = nodes.node(1);
-        // Clients of the node that has led go on, too.
+        // Clients of the former leader continue too.
         publishAndConsumeDuring("handed-over", first, first, this::transferLeadership);
         nodes.transferLeadershipTo(first.id);
         publishAndConsumeDuring(

@@ -52,7 +52,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// What a queue does at its leader when the disk is slow, and what it leaves behind in memory.
+/// Tests a queue on its leader when the disk is slow, and the memory that it retains.
 class LeaderQueueResourcesTest {
 
     @TempDir Path directory;
@@ -76,7 +76,7 @@ class LeaderQueueResourcesTest {
         eventLoop.shutdown();
     }
 
-    /// What was stored before is in no memory afterwards: as much again has pushed it out.
+    /// Evicts the messages stored so far from memory by writing as much data again.
     private void evictFromMemory() throws Exception {
         QueueView filler = broker.declare("filler", true, Map.of());
         for (int i = 0; i < 10; i++) {
@@ -84,10 +84,11 @@ class LeaderQueueResourcesTest {
         }
     }
 
-    /// Of a slow disk: with a quick one the driver syncs a little by itself, and everything waits for that.
+    /// Simulates a slow disk. On a fast disk the driver does small syncs inline, and everything
+    /// waits for them.
     private static final long SYNC_MS = 5;
 
-    /// Its syncs and reads wait as long as the test holds their permit.
+    /// Wraps the journal so that syncs and reads block while the test holds their permit.
     private Journal gated(Journal real) {
         return (Journal)
                 Proxy.newProxyInstance(
@@ -133,7 +134,7 @@ class LeaderQueueResourcesTest {
         return callOnEventLoop(result -> session.inspect(queue, result, refused -> {}));
     }
 
-    /// Published together, and all of them confirmed.
+    /// Publishes the messages together and waits for all confirms.
     private void publish(int count, int bytes, QueueView... targets) throws Exception {
         List<CompletableFuture<PublishOutcome>> responses = new ArrayList<>();
         for (int i = 0; i < count * targets.length; i++) {
@@ -162,7 +163,7 @@ class LeaderQueueResourcesTest {
                 "", "q", MessageProperties.NONE.withDeliveryMode(2), body, -1, null);
     }
 
-    /// A consumer that keeps what it gets.
+    /// A consumer that retains its deliveries.
     private static final class RetainingConsumer implements DeliveryListener {
         final BlockingQueue<Delivery> came = new LinkedBlockingQueue<>();
         final CompletableFuture<QueueConsumer> subscribed = new CompletableFuture<>();
@@ -228,7 +229,7 @@ class LeaderQueueResourcesTest {
     @Test
     void backlogIsNotRereadForConsumersWithoutCapacity() throws Exception {
         QueueView queue = broker.declare("q", true, Map.of());
-        // Each is a batch of its own.
+        // Each message is a separate batch.
         for (int i = 0; i < 30; i++) {
             publish(1, 10, queue);
         }
@@ -240,7 +241,7 @@ class LeaderQueueResourcesTest {
             publish(1, 10, queue);
             stats(queue);
         }
-        // What lies ahead may still be on its way at the beginning.
+        // Read-ahead may still be in progress at the start.
         assertThat(reads).hasValueLessThan(40);
     }
 
@@ -248,7 +249,7 @@ class LeaderQueueResourcesTest {
     void messagesWaitingForAConsumerRetainNoOtherMemory() throws Exception {
         QueueView queue = broker.declare("q", true, Map.of());
         QueueView other = broker.declare("other", true, Map.of());
-        // They share batches.
+        // The two queues share batches.
         publish(10, 10_000, queue, other);
         evictFromMemory();
         RetainingConsumer taking = consume(queue, 0, 0);
@@ -284,7 +285,7 @@ class LeaderQueueResourcesTest {
         assertThat(this.<Long>callOnEventLoop(result -> result.accept(session.pendingBytes()))).isZero();
     }
 
-    /// As many queues may be bound to one exchange as there are clients.
+    /// One exchange may have a bound queue for every client.
     @Test
     void messageReachesMoreQueuesThanFitInOneCommand() throws Exception {
         QueueView queue = broker.declare("q", false, Map.of());
@@ -351,14 +352,14 @@ class LeaderQueueResourcesTest {
                                 "dead"));
         syncPermit.acquire();
         publish(messages, 10, queue);
-        // Some are under way, the others are where they were.
+        // Some messages are in flight, and the rest are still in the queue.
         assertThat(stats(queue).ready()).isGreaterThan(messages / 2);
         syncPermit.release();
         await("all are dead but one", () -> broker.messaging.stats(dead).ready() == messages - 1);
         assertThat(stats(queue).ready()).isEqualTo(1);
     }
 
-    /// More than one turn of the queue lets go.
+    /// There are more messages than the queue drops in one iteration.
     @Test
     void overflowingAndExpiredMessagesAreAllDroppedOverSeveralIterations() throws Exception {
         int messages = 10_000;
@@ -402,7 +403,7 @@ class LeaderQueueResourcesTest {
         await("all are dead", () -> broker.messaging.stats(dead).ready() == messages);
     }
 
-    /// Otherwise two would work at a time.
+    /// Otherwise two consumers would be active at once.
     @Test
     void higherPriorityConsumerWaitsUntilTheActiveOneHasNoUnackedMessages() throws Exception {
         QueueView queue = broker.declare("q", true, Map.of("x-single-active-consumer", true));

@@ -36,7 +36,7 @@ class MessageCountAccumulatorTest {
         return result.get(60, TimeUnit.SECONDS);
     }
 
-    /// Queues of callers who wait for one reply live so: nobody looks at them while they are there.
+    /// Typical for RPC reply queues: they are deleted before their stats are ever read.
     @Test
     void messagesOfADeletedQueueStayCounted(@TempDir Path directory) throws Exception {
         try (SingleNodeMessaging broker =

@@ -33,7 +33,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// What is gone after a start anyway is delivered and confirmed while the disk syncs nothing at all; everything else waits.
+/// Tests that messages which do not survive a restart are delivered and confirmed while disk syncs
+/// are blocked, and that all others wait.
 class MessagesInMemoryTest {
 
     @TempDir Path directory;
@@ -59,13 +60,14 @@ class MessagesInMemoryTest {
         eventLoop.shutdown();
     }
 
-    /// Of a slow disk, whose syncs nobody waits for who need not. With a quick one the driver syncs a little by itself, and everything else waits for that.
+    /// Simulates a slow disk, where only operations that need a sync wait for it. On a fast disk
+    /// the driver does small syncs inline, and everything waits for them.
     private static final long SYNC_MS = 20;
 
-    /// After so many slow syncs the driver surely leaves them to another thread.
+    /// The number of slow syncs after which the driver is certain to move syncs to another thread.
     private static final int SYNCS_UNTIL_SLOW = 16;
 
-    /// Its syncs wait as long as the test holds the permit.
+    /// Wraps the journal so that syncs block while the test holds the permit.
     private Journal gated(Journal real) {
         return (Journal)
                 Proxy.newProxyInstance(
@@ -110,7 +112,7 @@ class MessagesInMemoryTest {
         return pendingOutcome;
     }
 
-    /// The queue's next message, acknowledged; empty if there is none.
+    /// Fetches and acks the queue's next message. Returns an empty string if there is none.
     private String take(QueueView queue) throws Exception {
         return takeAsync(queue).get(60, TimeUnit.SECONDS);
     }
@@ -140,7 +142,7 @@ class MessagesInMemoryTest {
             assertThat(awaitOutcome(publish("m", persistent, nonDurable))).isEqualTo(PublishOutcome.CONFIRMED);
             assertThat(take(nonDurable)).isEqualTo("m");
         }
-        // Also what is larger than one command may be.
+        // This also holds for a message that is larger than one command.
         String large = "x".repeat(2 << 20);
         assertThat(awaitOutcome(publish(large, false, nonDurable))).isEqualTo(PublishOutcome.CONFIRMED);
         assertThat(take(nonDurable)).isEqualTo(large);
@@ -171,11 +173,11 @@ class MessagesInMemoryTest {
         CompletableFuture<PublishOutcome> behind = publish("third", false, durable);
         CompletableFuture<PublishOutcome> replicated = publish("m", false, quorum);
         CompletableFuture<PublishOutcome> both = publish("m", true, nonDurable, durable);
-        // The journal has them all when this one has passed.
+        // Once this message is confirmed, the journal has received all earlier ones.
         assertThat(awaitOutcome(publish("n", true, nonDurable))).isEqualTo(PublishOutcome.CONFIRMED);
         assertThat(take(nonDurable)).isEqualTo("m");
         assertThat(take(nonDurable)).isEqualTo("n");
-        // Who asks for them waits with them.
+        // A get for these messages waits for the sync too.
         CompletableFuture<String> early = takeAsync(durable);
         CompletableFuture<String> earlyToo = takeAsync(quorum);
         assertThat(take(nonDurable)).isEmpty();
@@ -223,7 +225,7 @@ class MessagesInMemoryTest {
         eventLoop.execute(() -> session.commit(transaction, committed::complete));
         assertThat(committed.get(60, TimeUnit.SECONDS)).isTrue();
         assertThat(take(nonDurable)).isEqualTo("n");
-        // Also one of more than one entry.
+        // This also holds for a transaction that spans several entries.
         CompletableFuture<Boolean> large = new CompletableFuture<>();
         List<Transaction.PendingPublish> published = new ArrayList<>();
         for (int i = 0; i < 3; i++) {

@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Three nodes of this process, whose queues lie in one raft group. The first one begins to lead it, and everything else.
+/// Three in-process nodes whose queues are in one raft group. The first node initially leads all
+/// groups.
 final class MessagingTestCluster implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -17,7 +18,7 @@ final class MessagingTestCluster implements AutoCloseable {
 
     private final List<MessagingTestNode> nodes = new ArrayList<>();
 
-    /// Starts them. Only the first one has the queues, until [#promoteAllToVoters].
+    /// Starts the nodes. Only the first one has the queues until [#promoteAllToVoters] is called.
     MessagingTestCluster(Path directory) throws Exception {
         nodes.add(new MessagingTestNode(1, directory, null));
         nodes.add(new MessagingTestNode(2, directory, nodes.getFirst()));
@@ -47,7 +48,8 @@ final class MessagingTestCluster implements AutoCloseable {
                                         == nodes.size());
     }
 
-    /// Has the node lead the queues, as the first one knows it then.
+    /// Transfers the leadership of the queues to a node, and waits until the first node knows the
+    /// new leader.
     void transferLeadershipTo(int successor) {
         await().atMost(TIMEOUT)
                 .until(

@@ -39,7 +39,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Messaging of one node of three, whose queues have a replica on each.
+/// The messaging service of one node in a three-node test cluster. Each node has a replica of the
+/// queues.
 final class MessagingTestNode implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -55,7 +56,7 @@ final class MessagingTestNode implements AutoCloseable {
     private @Nullable TopologyService topology;
     private boolean closed;
 
-    /// @param first which the others join, `null`: this is it
+    /// @param first the node to join, or `null` if this is the first node
     MessagingTestNode(int id, Path directory, @Nullable MessagingTestNode first) throws Exception {
         this.id = id;
         Platform platform = RealPlatform.at(directory.resolve("node-" + id));
@@ -103,7 +104,7 @@ final class MessagingTestNode implements AutoCloseable {
         link.connect(others);
     }
 
-    /// Serves clients.
+    /// Starts serving clients.
     void start() throws Exception {
         groups.start();
         assertThat(groups.awaitReady(TIMEOUT)).isTrue();
@@ -120,7 +121,7 @@ final class MessagingTestNode implements AutoCloseable {
         assertThat(messaging.start(groups, topology, machine::addWatcher, TIMEOUT)).isTrue();
     }
 
-    /// Makes another node a voter of everything that all have.
+    /// Makes another node a voter in all replicated raft groups.
     void promoteToVoter(MessagingTestNode other) {
         for (int group : new int[] {GroupKind.META.id(1), GroupKind.QUEUES.id(1)}) {
             await().atMost(TIMEOUT)
@@ -140,7 +141,7 @@ final class MessagingTestNode implements AutoCloseable {
         return declareAsync(name, arguments).get(60, TimeUnit.SECONDS);
     }
 
-    /// @return the queue, when its declaration is answered
+    /// @return completes with the queue when the declaration has completed
     CompletableFuture<QueueView> declareAsync(String name, FieldTable arguments) {
         DeclareQueue request = new DeclareQueue(VHOST, name, true, false, "", arguments);
         return Objects.requireNonNull(topology)
@@ -149,7 +150,7 @@ final class MessagingTestNode implements AutoCloseable {
                 .toCompletableFuture();
     }
 
-    /// As soon as this node shows it.
+    /// Returns the queue as soon as it is visible on this node.
     QueueView awaitQueue(String name) {
         QueueView queue = null;
         while (queue == null) {
@@ -159,7 +160,7 @@ final class MessagingTestNode implements AutoCloseable {
         return queue;
     }
 
-    /// Ends without a word to the others.
+    /// Stops without notifying the other nodes.
     @Override
     public void close() throws Exception {
         if (!closed) {

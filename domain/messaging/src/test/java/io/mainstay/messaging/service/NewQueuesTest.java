@@ -23,7 +23,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Whoever sees a queue can publish to it, also before its declaration is answered.
+/// Tests that a queue accepts publishes as soon as it is visible, even before its declaration
+/// completes.
 class NewQueuesTest {
 
     private static final int QUEUES = 500;
@@ -63,7 +64,7 @@ class NewQueuesTest {
         }
     }
 
-    /// One message, as soon as it is seen, and waits for the confirm.
+    /// Publishes one message to each queue as soon as it is visible, and waits for the confirm.
     private static List<QueueView> publishToEach(SingleNodeMessaging broker) throws Exception {
         QueueSession session = broker.messaging.openSession(Runnable::run, "publisher");
         List<QueueView> queues = new ArrayList<>();

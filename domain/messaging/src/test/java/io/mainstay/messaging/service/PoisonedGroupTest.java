@@ -44,14 +44,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A raft group with an entry that cannot be applied: while it is rebuilt its queues' users wait, when it is given up they are told, and other queues go on.
+/// Tests a raft group with an entry that cannot be applied. Clients wait while the group is
+/// rebuilt, and get an error once it has failed permanently. Other queues are unaffected.
 class PoisonedGroupTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir Path directory;
 
-    /// How many more commands of the durable queues' group cannot be applied.
+    /// The number of further commands that fail in the raft group of the durable queues.
     private final AtomicInteger poisoned = new AtomicInteger();
 
     private final ExecutorService eventLoop = Executors.newSingleThreadExecutor();
@@ -151,7 +152,7 @@ class PoisonedGroupTest {
         assertThat(publish(durable)).isEqualTo(PublishOutcome.CONFIRMED);
         poisoned.set(1);
         assertThat(publish(durable)).isEqualTo(PublishOutcome.FAILED);
-        // The second one had happened after all.
+        // The second publish took effect after all.
         assertThat(get(durable)).isInstanceOf(GetOutcome.Fetched.class);
         assertThat(get(durable)).isInstanceOf(GetOutcome.Fetched.class);
         assertThat(groups.group(1).status().rebuilds()).isOne();

@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Who looks at one node sees the clients of all, and can close them.
+/// Tests that one node can list and close the client connections of all nodes.
 class RemoteClientConnectionsTest {
 
     private static final FieldTable PROPERTIES = new FieldTable(Map.of("connection_name", "shop"));
 
-    /// Notes what is closed.
+    /// Records close calls.
     private static final class FakeConnection implements ClientConnection {
         private final String id;
         private final List<ChannelInfo> channels;

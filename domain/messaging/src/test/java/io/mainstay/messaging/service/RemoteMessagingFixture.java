@@ -30,8 +30,8 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/// Queues as a second node sees them that leads none of their raft groups: whatever its clients want goes over the link between the nodes. Both nodes are in this
-/// process; they share the topology.
+/// Accesses queues from a second node that leads none of their raft groups, so that every client
+/// operation crosses the peer link. Both nodes run in this process and share the topology.
 final class RemoteMessagingFixture implements QueueGroupAccess, AutoCloseable {
 
     private static final int LEADER_NODE = 1;
@@ -46,7 +46,7 @@ final class RemoteMessagingFixture implements QueueGroupAccess, AutoCloseable {
                 public void onDisconnected(int node) {}
             };
 
-    /// Longer than any pause of this machine; one test waits for its end.
+    /// Longer than any stall of the test machine. One test waits for it to expire.
     private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
     private final MessagingService leaderMessaging;
@@ -110,7 +110,7 @@ final class RemoteMessagingFixture implements QueueGroupAccess, AutoCloseable {
         }
     }
 
-    /// Of a node that leads nothing.
+    /// The local queues of a node that leads nothing.
     private static final class NoLocalQueues implements ServedSessionManager.Backend {
         @Override
         public boolean isLeader(int group) {
@@ -142,7 +142,7 @@ final class RemoteMessagingFixture implements QueueGroupAccess, AutoCloseable {
         return new RoutingQueueSession(this, executor);
     }
 
-    /// The connections between the nodes end, until [#connect].
+    /// Closes the connections between the nodes until [#connect] is called.
     void disconnect() {
         clientLink.connect(Map.of());
     }

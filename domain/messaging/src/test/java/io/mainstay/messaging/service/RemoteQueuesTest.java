@@ -40,7 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/// A client at a node that does not lead its queues, over the real link between nodes.
+/// Tests a client on a node that does not lead its queues, over the real peer link.
 class RemoteQueuesTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -59,7 +59,7 @@ class RemoteQueuesTest {
         queue = broker.declare("orders", true, Map.of());
         remote = new RemoteMessagingFixture(broker);
         session = remote.open(eventLoop);
-        // The link takes a moment to stand.
+        // The link takes a moment to connect.
         await().atMost(TIMEOUT).until(() -> publish(0, 8) == PublishOutcome.CONFIRMED);
         purge();
     }
@@ -108,7 +108,7 @@ class RemoteQueuesTest {
         return delivery.message().body().getLong();
     }
 
-    /// Notes what comes.
+    /// Records deliveries and events.
     private static final class RecordingListener implements DeliveryListener {
         final List<Delivery> deliveries = new CopyOnWriteArrayList<>();
         final List<String> events = new CopyOnWriteArrayList<>();
@@ -186,7 +186,7 @@ class RemoteQueuesTest {
         assertThat(stats().ready()).isEqualTo(10);
     }
 
-    /// Larger than a frame, and than a call.
+    /// The messages are larger than a frame and than a peer call.
     @Test
     void largeMessagesArePublishedAndDelivered() throws Exception {
         assertThat(publish(7, 3 << 20)).isEqualTo(PublishOutcome.CONFIRMED);
@@ -212,7 +212,8 @@ class RemoteQueuesTest {
         assertThat(stats().unacked()).isZero();
     }
 
-    /// Clients notice a pause: what they have in hand stays there, and what they sent is stored once.
+    /// Clients notice only a pause: their unacked messages stay unacked, and their publishes are
+    /// stored once.
     @Test
     void peerReconnectIsTransparent() throws Exception {
         RecordingListener inbox = new RecordingListener();
@@ -236,7 +237,8 @@ class RemoteQueuesTest {
         assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(PublishOutcome.CONFIRMED);
         await().atMost(TIMEOUT).until(() -> inbox.deliveries.size() == 3);
         assertThat(inbox.deliveries).extracting(RemoteQueuesTest::number).containsExactly(1L, 2L, 3L);
-        // The third may have gone into the connection that had ended: then it comes again, marked.
+        // The third message may have been sent on the closed connection. It is then redelivered and
+        // marked as such.
         assertThat(inbox.deliveries.subList(0, 2)).noneMatch(Delivery::redelivered);
         assertThat(inbox.events).containsExactly("subscribed");
         await().atMost(TIMEOUT).until(() -> stats().unacked() == 2);
@@ -245,7 +247,8 @@ class RemoteQueuesTest {
         assertThat(stats().ready()).isZero();
     }
 
-    /// Two have a message in hand whose first holder was away for long, and acknowledges it. The simulation of queues found that the other one got more than it wanted.
+    /// Two consumers have the same unacked message, because the first was disconnected for a long
+    /// time. When the first one acks it, the second must not exceed its prefetch.
     @Test
     void messageAckedByAnotherConsumerUsesPrefetchUntilSettled() throws Exception {
         RecordingListener away = new RecordingListener();
@@ -279,7 +282,7 @@ class RemoteQueuesTest {
         RecordingListener inbox = new RecordingListener();
         publish(1, 100);
         consume(inbox, false, 100, false);
-        // It reads from where the stream ends at that moment.
+        // The consumer starts at the current end of the stream.
         await().atMost(TIMEOUT).until(() -> inbox.events.contains("subscribed"));
         publish(2, 100);
         await().atMost(TIMEOUT).until(() -> inbox.deliveries.size() == 1);
@@ -326,7 +329,7 @@ class RemoteQueuesTest {
         assertThat(stats().ready()).isEqualTo(1);
     }
 
-    /// Nobody waits for ever but consumers.
+    /// Only consumers wait indefinitely.
     @Test
     void requestIsRejectedAfterTheLeaderTimeout() throws Exception {
         RecordingListener inbox = new RecordingListener();

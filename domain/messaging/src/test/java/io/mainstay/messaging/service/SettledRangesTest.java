@@ -33,8 +33,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// A consumer acknowledges what it has heard of. The simulation of queues found that a range took what was still on its way with it (three voters, seed 3 of its
-/// time): nobody had acknowledged that message, and it was gone.
+/// Tests that a range ack covers only the deliveries that the consumer has received. If it also
+/// covered a delivery still in flight, that message would be lost without being acked.
 class SettledRangesTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -46,7 +46,7 @@ class SettledRangesTest {
     private QueueSession session;
     private QueueView queue;
 
-    /// Notes what comes.
+    /// Records deliveries.
     private static final class RecordingListener implements DeliveryListener {
         final List<Long> sequences = new CopyOnWriteArrayList<>();
 
@@ -146,7 +146,7 @@ class SettledRangesTest {
         long first = listener.sequences.getFirst();
         long last = listener.sequences.getLast();
         assertThat(last).isEqualTo(first + 2);
-        // What lies between comes to the slow one, which does not look at it yet.
+        // The message in between goes to the slow consumer, which does not process it yet.
         eventLoop.execute(other::close);
         await().atMost(TIMEOUT).until(() -> inspect().consumers() == 1 && inspect().unacked() == 4);
         consumer.settle(first, last, Settlement.ACK);

@@ -28,7 +28,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
-/// Messaging over raft groups and a journal in a directory: `meta`, a data group, and one for what need not survive a start.
+/// Runs messaging on real raft groups with a journal in a directory. The groups are `meta`, one
+/// data group, and one group for non-durable queues.
 final class SingleNodeMessaging implements AutoCloseable {
 
     static final int MEMORY_GROUP = GroupKind.SCRATCH.id(1);
@@ -40,7 +41,7 @@ final class SingleNodeMessaging implements AutoCloseable {
     private final SegmentedJournal journal;
     private final RaftGroups groups;
 
-    /// @param wrapped the journal as the groups see it
+    /// @param wrapped decorates the journal that the groups use
     SingleNodeMessaging(Path directory, Duration consumerTimeout, UnaryOperator<Journal> wrapped)
             throws Exception {
         platform = RealPlatform.at(directory);

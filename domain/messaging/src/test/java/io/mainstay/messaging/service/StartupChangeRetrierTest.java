@@ -18,7 +18,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// A node that starts while its cluster elects a leader.
+/// Tests a node that starts while its cluster is electing a leader.
 class StartupChangeRetrierTest {
 
     private static final Rejected NO_LEADER = new Rejected(Reason.UNAVAILABLE, "no leader");

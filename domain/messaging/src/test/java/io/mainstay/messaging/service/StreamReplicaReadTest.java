@@ -33,7 +33,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Streams are read from the copy of the reader's own node: it gives what is committed, whoever leads, and if nobody does.
+/// Tests that a stream consumer reads committed messages from its own node's replica, whichever
+/// node is the leader and even without one.
 class StreamReplicaReadTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -73,7 +74,7 @@ class StreamReplicaReadTest {
         }
     }
 
-    /// Takes a prefetch of messages, and more when it is told to.
+    /// Receives one prefetch of messages, and more on request.
     private final class Reader implements DeliveryListener {
         final List<Long> offsets = new CopyOnWriteArrayList<>();
         final QueueSession session;
@@ -168,7 +169,8 @@ class StreamReplicaReadTest {
         await().atMost(TIMEOUT).until(() -> confirmed.get() == to);
     }
 
-    /// Whether the node itself serves the readers of the stream that its clients are: nodes do not tell each other here.
+    /// Whether the node itself serves its clients' stream consumers. The nodes do not exchange
+    /// stats in this test.
     private static boolean servesLocally(MessagingTestNode node, QueueView stream, int readers) {
         return node.messaging.stats(stream).consumers() == readers;
     }
@@ -197,7 +199,8 @@ class StreamReplicaReadTest {
         await().atMost(TIMEOUT).until(() -> servesLocally(last, stream, 2));
         assertThat(servesLocally(nodes.getFirst(), stream, 0)).isTrue();
 
-        // It begins to lead, and ends: both are nothing to who reads its copy.
+        // The node becomes leader and then stops. Neither event affects a consumer that reads a
+        // local replica.
         transferLeadershipTo(last);
         publish(publisher, stream, MESSAGES, MESSAGES + 10);
         newest.awaitTo(10);
@@ -205,7 +208,7 @@ class StreamReplicaReadTest {
         transferLeadershipTo(nodes.get(1));
         assertThat(servesLocally(last, stream, 2)).isTrue();
 
-        // Nobody leads from here on.
+        // There is no leader from here on.
         nodes.get(0).close();
         nodes.get(1).close();
         reader.goOn();

@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 
-/// Who begins to lead queues serves them when the topology is as new as they are, and not before.
+/// Tests that a new leader serves its queues only once its topology is at least as recent as they
+/// are.
 class TopologyReadBarrierTest {
 
-    /// A raft group whose reads are answered when the test says so.
+    /// A raft group whose reads complete under the test's control.
     private static final class SlowGroup implements RaftGroup {
         private final GroupInfo info;
         final Queue<Runnable> readable = new ArrayDeque<>();

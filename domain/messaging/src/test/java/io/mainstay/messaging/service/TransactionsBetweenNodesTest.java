@@ -30,7 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Transactions of clients whose node does not lead the queues, or leads them no more.
+/// Tests transactions of clients whose node does not lead the queues, or no longer leads them.
 class TransactionsBetweenNodesTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -74,7 +74,7 @@ class TransactionsBetweenNodesTest {
         return delivery.message().body().getLong();
     }
 
-    /// A queue may be seen here before its leader has heard of it.
+    /// A queue can be visible on this node before its leader knows about it.
     @Test
     void messageCommittedAsSoonAsAQueueIsVisibleIsStored() throws Exception {
         nodes.promoteAllToVoters();
@@ -97,7 +97,7 @@ class TransactionsBetweenNodesTest {
         assertThat(empty).as("queues without what was committed").isEmpty();
     }
 
-    /// Takes a message, and puts it back in a transaction, again and again.
+    /// Repeatedly fetches a message and republishes it in a transaction.
     private final class RepublishingClient {
         final QueueSession session;
         final QueueView queue;
@@ -112,7 +112,7 @@ class TransactionsBetweenNodesTest {
             this.problems = problems;
         }
 
-        /// Event loop, as what follows.
+        /// This and the following methods run on the event loop.
         void take() {
             if (over) {
                 ended = true;
@@ -153,7 +153,7 @@ class TransactionsBetweenNodesTest {
         }
     }
 
-    /// The clients were there before the queue had a second copy.
+    /// The clients connected before the queue had a second replica.
     @Test
     void firstLeaderChangeIsTransparent() throws Exception {
         MessagingTestNode here = nodes.node(1);
@@ -183,7 +183,7 @@ class TransactionsBetweenNodesTest {
         assertThat(left).hasSize(all.size()).doesNotHaveDuplicates();
     }
 
-    /// Until each of them has passed on some more.
+    /// Waits until every client has republished some more messages.
     private static void awaitProgress(List<RepublishingClient> all, List<String> problems) {
         List<Integer> enough = all.stream().map(one -> one.passed + 2).toList();
         await().atMost(TIMEOUT)

@@ -33,7 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// Commands drawn from few names, so that they meet; many are refused.
+/// Generates random commands from a small set of names, so that they collide. Many of them are
+/// rejected.
 public final class TopologyCommandGenerator {
 
     private static final List<String> TYPES =
@@ -88,7 +89,7 @@ public final class TopologyCommandGenerator {
         return random.nextInt(4) == 0;
     }
 
-    /// @param queueId of a queue that may be there, for deletions
+    /// @param queueId the id of a queue that may exist, for deletions
     public TopologyCommand next(long queueId) {
         return switch (random.nextInt(60)) {
             case 0 -> new Boot(1, random.nextBoolean());

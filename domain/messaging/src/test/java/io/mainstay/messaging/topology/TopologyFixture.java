@@ -27,7 +27,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// A machine with a log of its own: each change is encoded, decoded, applied and published.
+/// A topology state machine with a simulated log: each change is encoded, decoded, applied and
+/// published.
 public final class TopologyFixture {
 
     public static final String VHOST = "/";
@@ -45,7 +46,7 @@ public final class TopologyFixture {
         machine = new TopologyMachine(() -> slots);
     }
 
-    /// The data group that a queue or exchange of that name lives in.
+    /// Returns the data group that stores a queue or exchange with this name.
     public int groupOf(String name) {
         return slots.groupOf(VHOST, name);
     }
@@ -65,7 +66,7 @@ public final class TopologyFixture {
         return apply(new TopologyCommand.ApplyChange(1, change));
     }
 
-    /// A change that is made.
+    /// Applies a change that must succeed.
     public void assertApplied(TopologyChange change) {
         assertThat(change(change)).isInstanceOf(Done.class);
     }
@@ -86,7 +87,7 @@ public final class TopologyFixture {
         return Objects.requireNonNull(vhost().queue(name));
     }
 
-    /// What is routed where, by name.
+    /// Returns the names of the queues that a message is routed to.
     public List<String> route(String exchange, String routingKey) {
         return route(exchange, routingKey, FieldTable.EMPTY);
     }
@@ -152,7 +153,7 @@ public final class TopologyFixture {
         return out.toByteArray();
     }
 
-    /// Another machine that starts from this one's snapshot.
+    /// Returns a new fixture restored from this one's snapshot.
     public TopologyFixture restored() {
         TopologyFixture other = new TopologyFixture();
         other.offset = offset;
@@ -161,7 +162,7 @@ public final class TopologyFixture {
         return other;
     }
 
-    /// Everything that a view shows.
+    /// Returns the complete content of a view.
     public static List<Object> contents(TopologyView view) {
         List<Object> all = new ArrayList<>();
         all.add(view.revision());

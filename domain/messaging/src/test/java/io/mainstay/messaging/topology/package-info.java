@@ -1,4 +1,4 @@
-/// Tests of the topology share [TopologyFixture].
+/// Tests of the topology. They share [TopologyFixture].
 @NullMarked
 package io.mainstay.messaging.topology;
 

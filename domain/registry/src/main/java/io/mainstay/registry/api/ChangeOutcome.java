@@ -1,30 +1,32 @@
 package io.mainstay.registry.api;
 
-/// What became of a change.
+/// The outcome of a registry change.
 public sealed interface ChangeOutcome {
 
-    /// Durable, applied, and visible in every view of this node from now on.
+    /// The change is durable, applied, and from now on visible in every view of this node.
     record Done(long revision) implements ChangeOutcome {}
 
     /// There is no such instance.
     record NotFound() implements ChangeOutcome {}
 
-    /// Certainly did not happen.
+    /// The change definitely did not happen.
     ///
-    /// @param message a sentence that says what was refused, the value, and what is allowed
+    /// @param message an error message that gives the rejected value and what is allowed
     record Rejected(Reason reason, String message) implements ChangeOutcome {}
 
-    /// May or may not have happened. Every change of the registry may be tried again: it is idempotent.
+    /// The change may or may not have happened. A retry is safe, because every registry change is
+    /// idempotent.
     record Unknown(String message) implements ChangeOutcome {}
 
     enum Reason {
-        /// The request itself cannot be taken.
+        /// The request is invalid.
         INVALID,
-        /// A newer registration is in place.
+        /// A newer registration exists.
         STALE,
         /// A limit on instances, services or bytes is reached.
         LIMIT,
-        /// Try again: overloaded, no leader, disk full, stopping.
+        /// The node is overloaded or stopping, there is no leader, or the disk is full. Retry
+        /// later.
         UNAVAILABLE
     }
 }

@@ -2,39 +2,42 @@ package io.mainstay.registry.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// Where a registration or a beat came from.
+/// The source of a registration or heartbeat.
 ///
-/// @param address IP address of the connection, as text; empty: not known, or that of somebody who passes on what others say
-/// @param holder who holds the lease from then on
+/// @param address IP address of the connection; empty if unknown, or if the sender forwards on
+///     behalf of other clients
+/// @param holder the holder of the lease from then on
 public record ClientOrigin(String address, LeaseHolder holder) {
 
     public static final ClientOrigin UNKNOWN = new ClientOrigin("");
 
-    /// Of an instance that beats by itself.
+    /// Creates the origin of an instance that sends its own heartbeats, without a session.
     public ClientOrigin(String address) {
         this(address, LeaseHolder.NONE);
     }
 
-    /// The same, of a session.
+    /// Returns this origin with a session as the holder.
     public ClientOrigin withHolder(LeaseHolder session) {
         return new ClientOrigin(address, session);
     }
 
-    /// The same as heard by that node.
+    /// Returns this origin as received by `node`.
     public ClientOrigin withNode(int node) {
         return holder.node() == node
                 ? this
                 : new ClientOrigin(address, new LeaseHolder(node, holder.session()));
     }
 
-    /// Whether this is `other` as heard by `node`.
+    /// Returns whether this equals `other` as received by `node`.
     public boolean matches(ClientOrigin other, int node) {
         return holder.node() == node
                 && holder.session().equals(other.holder.session())
                 && address.equals(other.address);
     }
 
-    /// The same on another node: an address of its own machine means another one here. It gets the node's name, which is no address, so nobody asks there.
+    /// Creates the origin of a heartbeat that another node forwarded. A loopback address would
+    /// refer to the wrong machine here, so it is replaced by the node's name. That name is not an
+    /// address, so it is never probed.
     public static ClientOrigin relayed(String address, LeaseHolder holder) {
         boolean isLocal =
                 address.startsWith("127.")
@@ -43,7 +46,7 @@ public record ClientOrigin(String address, LeaseHolder holder) {
         return new ClientOrigin(isLocal ? "node " + holder.node() : address, holder);
     }
 
-    /// The reverse of [#relayed] on the node that is meant.
+    /// Reverses [#relayed]: converts this node's name back to the loopback address.
     ///
     /// @param self this node
     public static String unrelay(String address, LeaseHolder self) {
@@ -52,10 +55,11 @@ public record ClientOrigin(String address, LeaseHolder holder) {
 
     private static final String LOOPBACK = "127.0.0.1";
 
-    /// Of a connection. Who reaches the node by an address of the node itself is on the same machine, as who comes over loopback.
+    /// Creates the origin of a connection. A client that connects from the node's own address is on
+    /// the same machine, and is treated as loopback.
     ///
-    /// @param remote IP address of the client, `null` if it is not known
-    /// @param local the node's IP address on that connection, `null` if it is not known
+    /// @param remote IP address of the client; `null` if unknown
+    /// @param local the node's IP address on that connection; `null` if unknown
     public static ClientOrigin of(@Nullable String remote, @Nullable String local) {
         if (remote == null) {
             return UNKNOWN;

@@ -1,9 +1,9 @@
 package io.mainstay.registry.api;
 
-/// Names one instance.
+/// Identifies one instance.
 ///
-/// @param namespace isolates names and permissions; `default` unless a client says otherwise
-/// @param service upper case, as Eureka writes it; compared as it is
+/// @param namespace isolates names and permissions; `default` unless the client specifies one
+/// @param service upper case, as in Eureka; compared case-sensitively
 /// @param instanceId unique within the service; may contain `:`, `#`, `[`, `?` and `/`
 public record InstanceKey(String namespace, String service, String instanceId)
         implements Comparable<InstanceKey> {

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What a client sends to register an instance; fields as in [RegisteredInstance].
+/// A client's request to register an instance. The fields are those of [RegisteredInstance].
 ///
-/// @param override kept only if the registry holds none for this instance (Eureka clients send
+/// @param override used only if the registry has no override for this instance (Eureka clients send
 ///     theirs back)
 public record InstanceRegistration(
         InstanceKey key,
@@ -28,7 +28,7 @@ public record InstanceRegistration(
         LeaseTerms lease,
         long ownerStampMs) {
 
-    /// With which the instance would be registered as it is.
+    /// Returns the registration that would recreate `instance`.
     public static InstanceRegistration of(RegisteredInstance instance) {
         TreeMap<String, String> attributes = new TreeMap<>(instance.attributes());
         attributes.remove(RegisteredInstance.OWNER_WEIGHT_ATTRIBUTE);
@@ -52,7 +52,7 @@ public record InstanceRegistration(
                 instance.ownerStampMs());
     }
 
-    /// The same of an owner that says another status.
+    /// Returns a copy with another declared status.
     public InstanceRegistration withDeclared(ServiceInstanceStatus status) {
         return new InstanceRegistration(
                 key,

@@ -1,11 +1,14 @@
 package io.mainstay.registry.api;
 
-/// Who holds a lease: the node that hears the instance, and the session of a streaming client, whose end is the end of the instance.
+/// The holder of a lease: the node that receives the instance's heartbeats and, for a streaming
+/// client, its session. The instance is evicted when that session ends.
 ///
-/// @param node raft id of the node where the client is connected; 0 where it is not known, and for the registry the node that is told
-/// @param session unique there; empty of an instance that beats by itself
+/// @param node raft id of the node that the client is connected to; 0 if unknown, which the
+///     registry treats as the node that received the call
+/// @param session session id, unique on that node; empty for an instance that sends its own
+///     heartbeats
 public record LeaseHolder(int node, String session) {
 
-    /// Of an instance that beats by itself.
+    /// The holder for an instance that sends its own heartbeats, without a session.
     public static final LeaseHolder NONE = new LeaseHolder(0, "");
 }

@@ -1,6 +1,7 @@
 package io.mainstay.registry.api;
 
-/// What a holder promised: a beat every `intervalMs`; it is dead `durationMs` after its last beat, exactly (never twice that).
+/// The timing of a lease. The holder sends a heartbeat every `intervalMs`. The lease expires
+/// exactly `durationMs` after the last heartbeat (never twice that).
 ///
 /// @param intervalMs 100 to 3,600,000
 /// @param durationMs `intervalMs` to 86,400,000

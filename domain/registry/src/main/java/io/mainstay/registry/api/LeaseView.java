@@ -1,10 +1,10 @@
 package io.mainstay.registry.api;
 
-/// Soft state of one lease, for people.
+/// The soft state of one lease, for display.
 ///
-/// @param lastHeartbeatAgeMs since the last beat, or since the grace began
-/// @param remainingMs until it is dead; below zero while its eviction is held
-/// @param suspendReason why its eviction is held, empty if it is not
-/// @param heartbeats beats received since the node leads
+/// @param lastHeartbeatAgeMs time since the last heartbeat, or since the lease was restarted
+/// @param remainingMs time until the lease expires; negative while its eviction is suspended
+/// @param suspendReason why its eviction is suspended; empty if it is not
+/// @param heartbeats heartbeats received since the node became leader
 public record LeaseView(
         InstanceKey key, long lastHeartbeatAgeMs, long remainingMs, String suspendReason, long heartbeats) {}

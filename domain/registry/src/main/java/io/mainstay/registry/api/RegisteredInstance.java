@@ -4,34 +4,34 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.SortedMap;
 
-/// One instance as its owner described it, with what the registry added. Immutable; equal on every
-/// member.
+/// A service instance as its owner registered it, plus the fields that the registry adds.
+/// Immutable, and equal on every replica.
 ///
-/// @param key its name
-/// @param holder who beats for it: for a Eureka client the instance itself, for a streaming client
-///     its connection's lease
+/// @param key the instance's identity
+/// @param holder the sender of its heartbeats: the instance itself for a Eureka client, the lease
+///     of the connection for a streaming client
 /// @param host host name
-/// @param ip address in text
-/// @param port plain port, `securePort` TLS port; an endpoint that is not enabled stays listed
-/// @param vip comma separated virtual addresses, empty if none
+/// @param ip IP address as a string
+/// @param port plain port; `securePort` is the TLS port. A disabled endpoint is still listed
+/// @param vip comma-separated virtual addresses; empty if none
 /// @param zone empty if unknown
-/// @param weight share of traffic; 100 is usual, 0 to 10,000. An operator's goes before the
-///     owner's, see [#ownerWeight()]
-/// @param labels selectable properties
-/// @param metadata free text of the owner, in the owner's order of keys as sorted text
-/// @param attributes properties that only one protocol knows, under that protocol's names
+/// @param weight share of traffic, 0 to 10,000, by default 100. An operator's weight overrides the
+///     owner's; see [#ownerWeight()]
+/// @param labels properties that selectors can match
+/// @param metadata the owner's free-form strings, sorted by key
+/// @param attributes protocol-specific properties, under that protocol's names
 ///     (`eureka.homePageUrl`)
-/// @param declared the owner's own status, or the operator's word on it that came later
-/// @param override an operator's status that goes before the owner's UP or OUT_OF_SERVICE, or
-///     `null`
+/// @param declared the status that the owner reported, or that an operator set afterwards
+/// @param override an operator's status, which overrides the owner's UP or OUT_OF_SERVICE; `null`
+///     if none
 /// @param lease see [LeaseTerms]
-/// @param registeredMs when this registration began (leader's Unix ms); `upSinceMs` first UP, 0 if
-///     never
-/// @param changedMs last change that subscribers saw
-/// @param ownerStampMs the owner's own time stamp (Eureka: lastDirtyTimestamp)
-/// @param revision raft offset of the last change of this instance
-/// @param registration raft offset of its last register command: an eviction names it, and is
-///     refused if it is newer
+/// @param registeredMs the leader's Unix time of this registration; `upSinceMs` is the time of the
+///     first UP, 0 if never
+/// @param changedMs time of the last change that subscribers saw
+/// @param ownerStampMs the owner's own timestamp (Eureka: lastDirtyTimestamp)
+/// @param revision raft offset of the last change to this instance
+/// @param registration raft offset of its last register command. An eviction carries this offset,
+///     and is rejected if the instance has registered again since
 public record RegisteredInstance(
         InstanceKey key,
         String holder,
@@ -56,26 +56,27 @@ public record RegisteredInstance(
         long revision,
         long registration) {
 
-    /// The attribute that keeps the owner's weight while an operator's is in effect.
+    /// The attribute that stores the owner's weight while an operator's weight is in effect.
     public static final String OWNER_WEIGHT_ATTRIBUTE = "operator.ownWeight";
 
-    /// The weight that the owner gave it, whatever an operator said.
+    /// Returns the weight that the owner set, ignoring any override by an operator.
     public int ownerWeight() {
         String stored = attributes.get(OWNER_WEIGHT_ATTRIBUTE);
         return stored == null ? weight : Integer.parseInt(stored);
     }
 
-    /// Whether its weight is an operator's.
+    /// Returns whether an operator has overridden the weight.
     public boolean isWeightOverridden() {
         return attributes.containsKey(OWNER_WEIGHT_ATTRIBUTE);
     }
 
-    /// What subscribers act on.
+    /// Returns the effective status, which subscribers act on.
     public ServiceInstanceStatus status() {
         return status(declared, override);
     }
 
-    /// An owner that says that it takes no traffic is believed; an operator may only question that it does, as Eureka has it.
+    /// Computes the effective status as Eureka does: the owner's DOWN, STARTING or UNKNOWN always
+    /// wins, and an override replaces only UP or OUT_OF_SERVICE.
     public static ServiceInstanceStatus status(
             ServiceInstanceStatus declared, @Nullable ServiceInstanceStatus override) {
         return switch (declared) {

@@ -7,36 +7,40 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/// Bounds of the registry. The texts of one instance are bounded by constants, because replicas must agree on them when they apply
-/// a change; how many instances there may be is checked before a change is proposed.
+/// The limits of the registry. The size limits for one instance are constants, because all replicas
+/// must agree on them when they apply a change. The number of instances is checked before a change
+/// is proposed.
 ///
-/// @param maxInstances over all namespaces of the node; 1 and up, 200,000 by default
-/// @param maxNamespaces namespaces besides `default` that hold services or have changed lately: whoever may register chooses the
-///     name, and each has a view and caches; 1 and up, 256 by default
+/// @param maxInstances total over all namespaces of the node; at least 1, by default 200,000
+/// @param maxNamespaces namespaces other than `default` that have services or changed recently; at
+///     least 1, by default 256. Limited because any client that may register can create one, and
+///     each has a view and caches
 public record RegistryLimits(int maxInstances, int maxNamespaces) {
 
-    /// Characters of a namespace, service name, host, zone or other single name.
+    /// Maximum characters in a namespace, service name, host, zone or other single name.
     public static final int MAX_NAME_CHARS = 256;
 
-    /// Characters of an instance id, holder or list of virtual addresses.
+    /// Maximum characters in an instance id, holder or list of virtual addresses.
     public static final int MAX_ID_CHARS = 1_024;
 
-    /// Entries of the metadata; the same for labels and for attributes.
+    /// Maximum entries in each of metadata, labels and attributes.
     public static final int MAX_METADATA_KEYS = 1_000;
 
-    /// Bytes in UTF-8 of all keys and values of the metadata; the same for labels and for attributes. Three such maps and the
-    /// names stay far below one proposal (1 MiB), so a registration always fits.
+    /// Maximum UTF-8 bytes of all keys and values in each of metadata, labels and attributes. Three
+    /// such maps plus the names stay far below the proposal limit (1 MiB), so a registration always
+    /// fits.
     public static final int MAX_METADATA_BYTES = 64 << 10;
 
-    /// Zones of a subscriber's selector; the same for its labels.
+    /// Maximum number of zones, and of labels, in a subscriber's selector.
     public static final int MAX_SELECTOR_NAMES = 100;
 
-    /// Bytes in UTF-8 of all zones, and of all labels, of a selector: a process may have a thousand of them.
+    /// Maximum UTF-8 bytes of all zones, and of all labels, in a selector. One client process may
+    /// have a thousand selectors.
     public static final int MAX_SELECTOR_BYTES = 4 << 10;
 
     public static final RegistryLimits DEFAULT = new RegistryLimits(200_000, 256);
 
-    /// A sentence that says what cannot be taken, or `null` if all is well.
+    /// Returns an error message, or `null` if the registration is valid.
     public static @Nullable String validate(InstanceRegistration r) {
         String error = validate(r.key());
         error = error != null ? error : validateString("holder", r.holder(), MAX_ID_CHARS, false);
@@ -73,19 +77,20 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
         return error != null ? error : validate("attributes", r.attributes());
     }
 
-    /// As [#validate(Registration)], for a weight.
+    /// Returns an error message, or `null` if the weight is valid.
     public static @Nullable String validateWeight(int weight) {
         return validateRange("weight", weight, 0, 10_000);
     }
 
-    /// As [#validate(Registration)], for a name.
+    /// Returns an error message, or `null` if the key is valid.
     public static @Nullable String validate(InstanceKey key) {
         String error = validateString("namespace", key.namespace(), MAX_NAME_CHARS, true);
         error = error != null ? error : validateString("service name", key.service(), MAX_NAME_CHARS, true);
         return error != null ? error : validateString("instance id", key.instanceId(), MAX_ID_CHARS, true);
     }
 
-    /// As [#validate(Registration)], for a map that goes by `field`.
+    /// Returns an error message, or `null` if the map is valid. `field` names the map in the
+    /// message.
     public static @Nullable String validate(String field, SortedMap<String, String> entries) {
         if (entries.size() > MAX_METADATA_KEYS) {
             return "Too many keys in the %s: %d; at most %d are allowed."
@@ -104,7 +109,7 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
                         .formatted(field, bytes, MAX_METADATA_BYTES);
     }
 
-    /// As [#validate(Registration)], for what a subscriber selects by.
+    /// Returns an error message, or `null` if the selector is valid.
     public static @Nullable String validateSelector(
             List<String> zones, SortedMap<String, String> labels) {
         String error = validateRange("number of zones", zones.size(), 0, MAX_SELECTOR_NAMES);
@@ -132,7 +137,7 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
     }
 
     private static long utf8Bytes(String text) {
-        // Only a text that may be too long for the bound is worth an array.
+        // Skip encoding a string whose length alone exceeds the limit.
         return text.length() > MAX_METADATA_BYTES
                 ? text.length()
                 : text.getBytes(StandardCharsets.UTF_8).length;

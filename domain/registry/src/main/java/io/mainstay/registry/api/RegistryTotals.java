@@ -1,9 +1,8 @@
 package io.mainstay.registry.api;
 
-/// Counts that only grow while the process lives; a restart begins at 0.
+/// Monotonic counters of this process. They start at 0 after a restart.
 ///
-/// @param heartbeats beats that renewed a lease
-/// @param changes instances added, changed or removed, counted as they became visible here; what is
-///     read again from the log at a start counts,
-///     too
+/// @param heartbeats heartbeats that renewed a lease
+/// @param changes instances added, changed or removed, counted when they become visible on this
+///     node; includes changes replayed from the raft log at startup
 public record RegistryTotals(long heartbeats, long changes) {}

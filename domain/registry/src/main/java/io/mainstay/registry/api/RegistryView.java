@@ -5,15 +5,16 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.SortedMap;
 
-/// All services of one namespace at one moment, with the recent changes that lead to it. Immutable, built on each change, read
-/// without a lock.
+/// A snapshot of all services in one namespace, with the recent changes that led to it. Immutable,
+/// rebuilt on each change, and read without a lock.
 ///
-/// @param sequence counts this node's views of this namespace from 1; never decreases while the process lives
+/// @param sequence numbers this node's views of the namespace, starting at 1; never decreases while
+///     the process runs
 /// @param services by name
-/// @param statusCounts how many instances have each status, over the whole namespace: Eureka's hash is computed from it, so
-///     it belongs to exactly this view
-/// @param recent the last change of each instance that changed within the delta window (180 s), oldest first, one entry for each
-///     instance
+/// @param statusCounts instances per status in the whole namespace. Eureka's hash is computed from
+///     it, so it must match this view exactly
+/// @param recent the last change of each instance that changed within the delta window (180 s),
+///     oldest first
 public record RegistryView(
         String namespace,
         long sequence,
@@ -31,8 +32,8 @@ public record RegistryView(
         DELETED
     }
 
-    /// @param instance the instance after the change; for `DELETED` as it was last
-    /// @param sequence the view in which it first showed
-    /// @param atMs leader's time
+    /// @param instance the instance after the change; for `DELETED`, its last state
+    /// @param sequence the first view that contained the change
+    /// @param atMs the leader's time
     public record Change(Kind kind, RegisteredInstance instance, long sequence, long atMs) {}
 }

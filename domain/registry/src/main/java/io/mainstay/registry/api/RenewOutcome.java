@@ -1,10 +1,11 @@
 package io.mainstay.registry.api;
 
-/// What became of a beat.
+/// The outcome of a heartbeat.
 public enum RenewOutcome {
     RENEWED,
-    /// There is no such instance, or its eviction is being applied: register again.
+    /// The instance does not exist or is being evicted. The client must register again.
     NOT_FOUND,
-    /// The beat carries a newer owner stamp than the registration that is held: register again.
+    /// The heartbeat has a newer owner timestamp than the stored registration. The client must
+    /// register again.
     STALE_REGISTRATION
 }

@@ -1,6 +1,7 @@
 package io.mainstay.registry.api;
 
-/// What an instance says of itself, or an operator says of it. The names are Eureka's.
+/// The status of an instance, reported by the instance or set by an operator. The names are
+/// Eureka's.
 public enum ServiceInstanceStatus {
     /// Ready for traffic.
     UP,
@@ -8,7 +9,7 @@ public enum ServiceInstanceStatus {
     DOWN,
     /// Not yet ready.
     STARTING,
-    /// Taken out of traffic on purpose.
+    /// Deliberately removed from traffic.
     OUT_OF_SERVICE,
     UNKNOWN
 }

@@ -3,11 +3,11 @@ package io.mainstay.registry.api;
 import java.util.List;
 import java.util.Map;
 
-/// One service at one revision. Immutable.
+/// The instances of one service at one revision. Immutable.
 ///
-/// @param revision raft offset of the service's last change, equal on every member
-/// @param instances in order of instance id
-/// @param statusCounts how many of them have each status, without zeros
+/// @param revision raft offset of the service's last change, equal on every replica
+/// @param instances sorted by instance id
+/// @param statusCounts instances per status; zero counts are omitted
 public record ServiceInstancesView(
         String namespace,
         String service,

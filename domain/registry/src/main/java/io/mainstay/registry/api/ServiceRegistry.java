@@ -8,72 +8,81 @@ import java.util.function.Consumer;
 
 /// The service registry. Thread-safe; no call blocks.
 ///
-/// Changes answer when they are durable, applied and visible in this node's views. `done` is called exactly once on a thread of the
-/// registry: hand over to your own, do not work there.
+/// A change completes when it is durable, applied and visible in this node's views. `done` is
+/// called exactly once, on a registry thread, so it must hand any work off to the caller's own
+/// thread.
 public interface ServiceRegistry {
 
     void register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done);
 
-    /// Of somebody who passes on what others say.
+    /// Registers an instance on behalf of another client, whose origin is unknown.
     default void register(InstanceRegistration registration, Consumer<ChangeOutcome> done) {
         register(registration, ClientOrigin.UNKNOWN, done);
     }
 
     void cancel(InstanceKey key, Consumer<ChangeOutcome> done);
 
-    /// Sets an operator's status; see [RegisteredInstance#status()]. Changes nothing if that is the
-    /// status already.
+    /// Sets an operator's status override; see [RegisteredInstance#status()]. Has no effect if the
+    /// instance already has that status.
     void override(InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done);
 
-    /// Removes the override; the owner's status becomes `declared`. Changes nothing where there is no override.
+    /// Removes the override and sets the owner's status to `declared`. Has no effect if there is no
+    /// override.
     void clearOverride(InstanceKey key, ServiceInstanceStatus declared, Consumer<ChangeOutcome> done);
 
-    /// Sets an operator's weight, which stays when the owner registers again.
+    /// Sets an operator's weight, which is kept when the owner registers again.
     ///
-    /// @param weight 0 to 10,000; [#OWNER_WEIGHT] gives the say back to the owner
+    /// @param weight 0 to 10,000, or [#OWNER_WEIGHT] to restore the owner's weight
     void overrideWeight(InstanceKey key, int weight, Consumer<ChangeOutcome> done);
 
     int OWNER_WEIGHT = -1;
 
-    /// Adds to or replaces keys of the metadata.
+    /// Adds or replaces metadata entries.
     void putMetadata(
             InstanceKey key, SortedMap<String, String> entries, Consumer<ChangeOutcome> done);
 
-    /// A beat: one volatile write, nothing is logged. `ownerStampMs` 0 if the client sent none.
+    /// Renews a lease (a heartbeat). Costs one volatile write and no raft log entry. `ownerStampMs`
+    /// is 0 if the client sent none.
     RenewOutcome renew(InstanceKey key, long ownerStampMs, ClientOrigin origin);
 
-    /// A beat that somebody passes on.
+    /// Renews a lease on behalf of another client, whose origin is unknown.
     default RenewOutcome renew(InstanceKey key, long ownerStampMs) {
         return renew(key, ownerStampMs, ClientOrigin.UNKNOWN);
     }
 
-    /// The present view; never older than the last acknowledged change of this node. Empty for a namespace without services.
+    /// Returns the current view, which is never older than the last change that this node
+    /// acknowledged. The view is empty for a namespace without services.
     RegistryView view(String namespace);
 
-    /// Namespaces that have services, sorted.
+    /// Returns the namespaces that have services, sorted.
     List<String> namespaces();
 
     Optional<RegisteredInstance> instance(InstanceKey key);
 
-    /// Leases of one service by instance id, from the node that judges them.
+    /// Fetches the leases of one service, by instance id, from the leader of its raft group.
     ///
-    /// @param done told once, on any thread, within some seconds; empty if that node does not answer
+    /// @param done called once, on any thread, within a few seconds; gets an empty map if the
+    ///     leader does not respond
     void leases(String namespace, String service, Consumer<Map<String, LeaseView>> done);
 
     ProtectionView protection();
 
-    /// What this node has done since it started.
+    /// Returns this node's counters since it started.
     RegistryTotals totals();
 
-    /// Turns protection on or off (an operator's decision; logged as a command).
+    /// Turns eviction protection on or off. The operator's choice is written to the raft log.
     void enableProtection(boolean enabled, Consumer<ChangeOutcome> done);
 
-    /// Ends the protection that holds now: what is past its lease is evicted within the rate limit.
+    /// Resumes the suspended evictions of a service: its instances with an expired lease are
+    /// evicted.
     void releaseProtection(String namespace, String service, Consumer<ChangeOutcome> done);
 
-    /// Calls `listener` with the present view of `namespace` at once, and again after each change until closed. Views may be
-    /// skipped when the listener is slow (the last one always comes), never go back, and each is complete: what changed since sequence n are
-    /// the entries of `recent` above n, if n is not older than the window.
+    /// Calls `listener` with the current view of `namespace` immediately, and again after each
+    /// change until the subscription is closed.
+    ///
+    /// A slow listener may skip views, but always gets the latest one, and never an older one. Each
+    /// view is complete: the changes since sequence n are the entries of `recent` above n, provided
+    /// that n is within the delta window.
     Subscription subscribe(String namespace, Consumer<RegistryView> listener);
 
     interface Subscription extends AutoCloseable {

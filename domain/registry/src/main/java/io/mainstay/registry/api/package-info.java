@@ -1,4 +1,4 @@
-/// What heads see of the registry. Start with [ServiceRegistry].
+/// The API of the service registry that heads use. Start with [ServiceRegistry].
 @NullMarked
 package io.mainstay.registry.api;
 

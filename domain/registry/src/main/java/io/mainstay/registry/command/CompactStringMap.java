@@ -13,9 +13,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// An immutable sorted map of texts in one array: `key, value, key, value …` in the natural order of the keys.
+/// An immutable sorted map of strings, stored in one array as `key, value, key, value …` in natural
+/// key order.
 ///
-/// A tree needs 40 bytes for an entry where this needs 8, and a registry holds a dozen entries for each of many thousand instances.
+/// An entry takes 8 bytes instead of the 40 of a tree. That matters because a registry holds a
+/// dozen entries for each of many thousands of instances.
 final class CompactStringMap extends AbstractMap<String, String> implements SortedMap<String, String> {
     private final String[] keysAndValues;
 
@@ -23,8 +25,8 @@ final class CompactStringMap extends AbstractMap<String, String> implements Sort
         this.keysAndValues = keysAndValues;
     }
 
-    /// @param keysAndValues keys and values in turn; the map's own from here on. Of equal keys the
-    ///     last counts.
+    /// @param keysAndValues alternating keys and values; the map takes ownership of the array. For
+    ///     duplicate keys the last one wins.
     static SortedMap<String, String> of(String[] keysAndValues) {
         for (int index = 2; index < keysAndValues.length; index += 2) {
             if (keysAndValues[index - 2].compareTo(keysAndValues[index]) >= 0) {

@@ -3,7 +3,7 @@ package io.mainstay.registry.command;
 import io.mainstay.common.Check;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 
-/// Numbers of statuses on disk; never used again for another.
+/// Maps instance statuses to the numbers stored on disk. A number must never be reused.
 final class InstanceStatusCodec {
     private InstanceStatusCodec() {}
 

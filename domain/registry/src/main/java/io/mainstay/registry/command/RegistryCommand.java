@@ -6,30 +6,33 @@ import io.mainstay.registry.api.InstanceRegistration;
 
 import java.util.SortedMap;
 
-/// A change of membership, as it stands in the log of the service's raft group. Renewals are no commands: leases are soft.
+/// A registry change, as stored in the log of the service's raft group. Renewals are not commands,
+/// because leases are soft state.
 ///
-/// Every command may be applied twice with the same end: after an unknown outcome it is simply sent again.
+/// Every command is idempotent, so it can be resent after an unknown outcome.
 public sealed interface RegistryCommand {
 
     record Register(InstanceRegistration registration) implements RegistryCommand {}
 
     record Cancel(InstanceKey key) implements RegistryCommand {}
 
-    /// Ends a lease that ran out.
+    /// Removes an instance whose lease expired.
     ///
-    /// @param registration offset of the registration that is meant; a newer one stays
+    /// @param registration raft offset of the registration to evict; a newer registration is kept
     record Evict(InstanceKey key, long registration) implements RegistryCommand {}
 
     record Override(InstanceKey key, ServiceInstanceStatus status) implements RegistryCommand {}
 
     record ClearOverride(InstanceKey key, ServiceInstanceStatus declared) implements RegistryCommand {}
 
-    /// @param weight an operator's, or [io.mainstay.registry.api.ServiceRegistry#OWNER_WEIGHT]
+    /// @param weight an operator's weight, or
+    ///     [io.mainstay.registry.api.ServiceRegistry#OWNER_WEIGHT]
     record OverrideWeight(InstanceKey key, int weight) implements RegistryCommand {}
 
     record PutMetadata(InstanceKey key, SortedMap<String, String> entries)
             implements RegistryCommand {}
 
-    /// Turns protection on or off for the whole node set; kept in the lowest raft group that hosts a registry.
+    /// Turns eviction protection on or off for the whole cluster. Stored in the registry's raft
+    /// group with the lowest id.
     record EnableProtection(boolean enabled) implements RegistryCommand {}
 }

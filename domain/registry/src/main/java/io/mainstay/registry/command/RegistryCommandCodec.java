@@ -18,8 +18,8 @@ import io.mainstay.registry.command.RegistryCommand.OverrideWeight;
 import java.nio.ByteBuffer;
 import java.util.SortedMap;
 
-/// The bytes of a command, version 1: one byte for the kind, then its fields in the order of the record, as [RegistryFieldWriter]
-/// writes them.
+/// Encodes and decodes registry commands. Version 1 is a kind byte followed by the fields in record
+/// order, as written by [RegistryFieldWriter].
 public final class RegistryCommandCodec {
 
     /// The version that is written.
@@ -52,7 +52,7 @@ public final class RegistryCommandCodec {
                     out.number(CLEAR_OVERRIDE).key(key).status(declared);
             case PutMetadata(InstanceKey key, SortedMap<String, String> entries) ->
                     out.number(PUT_METADATA).key(key).map(entries);
-            // One more, since numbers have no sign.
+            // Add 1, because numbers are unsigned.
             case OverrideWeight(InstanceKey key, int weight) ->
                     out.number(OVERRIDE_WEIGHT).key(key).number(weight + 1);
             case EnableProtection(boolean enabled) -> out.number(ENABLE_PROTECTION).flag(enabled);

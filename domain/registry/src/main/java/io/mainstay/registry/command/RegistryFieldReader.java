@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.SortedMap;
 
-/// Reads what [RegistryFieldWriter] wrote. Texts that are often the same are one object in the heap.
+/// Reads the fields that [RegistryFieldWriter] wrote. Repeated strings are interned to save heap.
 public final class RegistryFieldReader extends FieldReader {
     private final StringPool stringPool;
 

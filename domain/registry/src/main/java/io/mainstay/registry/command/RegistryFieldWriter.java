@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.SortedMap;
 
-/// Adds the registry's own fields: maps as count and pairs in key order, an absent status as 0.
+/// Writes the registry's field types. A map is a count followed by its pairs in key order, and an
+/// absent status is 0.
 public final class RegistryFieldWriter extends FieldWriter {
 
     public RegistryFieldWriter(int expectedBytes) {

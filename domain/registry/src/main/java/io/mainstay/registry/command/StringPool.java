@@ -1,10 +1,11 @@
 package io.mainstay.registry.command;
 
-/// Lets equal texts that were read be one object: of the two dozen texts of an instance most are the same for all instances of its
-/// service (names of attributes, ports' URLs aside, zone, service), and they were more than half of its memory.
+/// Interns decoded strings. Most of an instance's two dozen strings (attribute names, zone,
+/// service, but not the URLs of its ports) are the same for all instances of a service. Without
+/// sharing they take more than half of its memory.
 ///
-/// A table of fixed size: a text takes the place of whatever lay there, so a flood of texts that never come again costs nothing but
-/// some sharing. It never changes what a text says. One thread at a time.
+/// The table has a fixed size, and a new string overwrites its slot. A flood of unique strings
+/// therefore only reduces sharing. Not thread-safe.
 public final class StringPool {
     private static final int SIZE = 4_096;
 
@@ -14,7 +15,7 @@ public final class StringPool {
         java.util.Arrays.fill(strings, "");
     }
 
-    /// An equal text, perhaps the one that was read before.
+    /// Returns an equal string, which is the pooled object if there is one.
     public String intern(String text) {
         if (text.isEmpty()) {
             return "";

@@ -1,4 +1,5 @@
-/// What the registry writes to the log, and the bytes of it. Start with [RegistryCommand].
+/// The commands that the registry writes to the raft log, and their encoding. Start with
+/// [RegistryCommand].
 @NullMarked
 package io.mainstay.registry.command;
 

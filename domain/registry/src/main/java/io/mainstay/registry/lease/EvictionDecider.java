@@ -15,21 +15,22 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/// Who is alive: leases and the present moment in, evictions and held instances out. No clock, no
-/// I/O; one thread at a time.
+/// Decides which instances to evict and which evictions to suspend, from the leases and the current
+/// time. Has no clock and does no I/O. Not thread-safe.
 ///
-/// - A lease ends exactly its duration after the last beat, plus credit for the time in which this
-///   server did not listen.
-/// - Silence of one is death. Silence of many at the same time is taken for a fault between them
-///   and us, and their evictions are held: by the rule of the service or of the whole
+/// - A lease expires exactly its duration after the last heartbeat, plus credit for time in which
+///   this server was not receiving heartbeats.
+/// - A single missing instance is considered dead. Many missing at once suggest a network fault, so
+///   their evictions are suspended, by the per-service rule or the global rule
 ///   ([ProtectionConfig]).
-/// - Silence of a machine is death again: where few hosts are silent and others were heard since,
-///   the network is well ([HostFailureDetector]).
-/// - What is held is asked by a [InstanceProbe]: refused means dead. Otherwise it ends when beats
-///   come back or after a bound of time.
-/// - What is dead leaves with its lease, however many there are.
-/// - In a cluster each node judges the leases of the raft groups that it leads, by what
-///   [PeerHeartbeatTracker] heard, and protection by the sum of all.
+/// - The instances of a failed host are still considered dead: if few hosts are missing and others
+///   have sent heartbeats since, the network is healthy ([HostFailureDetector]).
+/// - An instance whose eviction is suspended gets an [InstanceProbe]; a refused connection confirms
+///   that it is dead. Otherwise the suspension ends when heartbeats resume, or after a time limit.
+/// - Instances that are confirmed dead are evicted when their leases expire, however many there
+///   are.
+/// - In a cluster, each node decides for the raft groups that it leads, using the heartbeats that
+///   its peers forward ([PeerHeartbeatTracker]). Eviction protection uses the counts of all nodes.
 ///
 /// All times are monotonic nanoseconds.
 public final class EvictionDecider {
@@ -38,18 +39,18 @@ public final class EvictionDecider {
     /// Time between two calls of [#tick].
     public static final long TICK_MS = 100;
 
-    /// A tick that is later than this means that the server stood still.
+    /// A tick that is late by more than this means that the server stalled.
     public static final long STALL_THRESHOLD_MS = 200;
 
-    /// @param evictions slots that take no beat any more: propose them, or give
-    ///     [LeaseSlot#restartLease] back
-    /// @param probes slots to ask; answer with [#onProbeResult]
-    /// @param scopes the rule over all (name `*`) first, then tripped services by name
-    /// @param deadHosts machines that died, as [InstanceHostResolver] names them
-    /// @param lostNodes nodes of the cluster that are not heard any more, by raft id
-    /// @param localCounts what the leases of this node add to the counts of all
-    /// @param hosts what these leases say of machines, for the other nodes; only while evictions
-    ///     may be held somewhere
+    /// @param evictions slots that no longer accept heartbeats; the caller must propose their
+    ///     eviction or call [LeaseSlot#restartLease]
+    /// @param probes slots to probe; report each result to [#onProbeResult]
+    /// @param scopes the global scope (name `*`) first, then the tripped services by name
+    /// @param deadHosts failed hosts, as named by [InstanceHostResolver]
+    /// @param lostNodes raft ids of cluster nodes that stopped sending heartbeat batches
+    /// @param localCounts this node's contribution to the cluster-wide counts
+    /// @param hosts host liveness according to this node's leases, for the other nodes; empty
+    ///     unless evictions may be suspended on some node
     public record Decision(
             List<LeaseSlot> evictions,
             List<LeaseSlot> probes,
@@ -59,8 +60,8 @@ public final class EvictionDecider {
             LeaseCounts localCounts,
             List<HostLiveness> hosts) {}
 
-    /// @param service empty namespace and `*` for all
-    /// @param trippedAt meaningful if tripped
+    /// @param service an empty namespace and `*` for the global scope
+    /// @param trippedAt meaningful only if tripped
     public record Scope(
             ServiceName service,
             boolean tripped,
@@ -86,7 +87,8 @@ public final class EvictionDecider {
         this.enabled = config.enabled();
     }
 
-    /// An operator's switch; off whenever the configuration says so.
+    /// Applies the operator's protection switch. Protection stays off if the configuration disables
+    /// it.
     public void setEnabled(boolean enable) {
         enabled = enable && config.enabled();
     }
@@ -95,12 +97,13 @@ public final class EvictionDecider {
         return enabled;
     }
 
-    /// Tell it what they say.
+    /// Returns the tracker to which the caller reports the heartbeat batches of other nodes.
     public PeerHeartbeatTracker peers() {
         return peers;
     }
 
-    /// Ends protection of one service for what is silent now: it is evicted at once.
+    /// Ends protection for the currently missing instances of one service, so that they are evicted
+    /// immediately.
     public void resumeEvictions(ServiceLeases leases, long now) {
         for (LeaseSlot slot : leases.byInstanceId().values()) {
             LeaseSlot.State state = slot.inspect(peers.evaluationTime(slot, now));
@@ -119,7 +122,7 @@ public final class EvictionDecider {
         slot.onProbeResult(verdict);
     }
 
-    /// @param services those whose leases this member leads
+    /// @param services the services whose raft group this node leads
     public Decision tick(long now, Collection<ServiceLeases> services) {
         long lateNanos = ticked ? now - lastTick - TICK_MS * NANOS : 0;
         ticked = true;
@@ -154,9 +157,10 @@ public final class EvictionDecider {
 
     private record Actions(List<LeaseSlot> evictions, List<LeaseSlot> probes, List<Scope> scopes) {}
 
-    /// @param localCounts of the leases here
-    /// @param all with those of the other nodes
-    /// @param hasNewExpiry whether a lease ended here of somebody who is not known to be dead
+    /// @param localCounts counts over this node's leases
+    /// @param all counts including the other nodes
+    /// @param hasNewExpiry whether a lease has expired on this node whose instance is not confirmed
+    ///     dead
     private record Counts(LeaseCounts localCounts, LeaseCounts all, boolean hasNewExpiry) {
 
         int expected() {
@@ -212,7 +216,8 @@ public final class EvictionDecider {
         return ratioExceeded || smallServiceAllMissing;
     }
 
-    /// Whether another node holds evictions: it needs to know what the machines of our instances do.
+    /// Records whether another node has suspended evictions. That node then needs this node's host
+    /// liveness data.
     public void setSuspendedElsewhere(boolean suspended) {
         suspendedElsewhere = suspended;
     }
@@ -236,7 +241,8 @@ public final class EvictionDecider {
         return List.copyOf(hosts.values());
     }
 
-    /// The hosts that died, as all nodes together know them: few services may be led here.
+    /// Finds failed hosts and confirms their missing instances as dead. Uses the data of all nodes,
+    /// because this node may lead only a few services.
     private Set<String> confirmDeadHosts(
             long now, Collection<ServiceLeases> services, List<HostLiveness> local) {
         InstanceHostResolver resolver = new InstanceHostResolver(services);
@@ -257,7 +263,6 @@ public final class EvictionDecider {
         return dead;
     }
 
-    /// Everybody who is not known to be dead.
     private void forEachNotConfirmedDead(
             Collection<ServiceLeases> services,
             long now,

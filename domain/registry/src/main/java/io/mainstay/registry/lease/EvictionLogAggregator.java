@@ -17,15 +17,16 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/// What the log says of leases: that protection began or ended, with its numbers, which machines died, and evictions, summed up. What happens within a second
-/// of the last lines waits and becomes one line of its kind, however much it is. No clock; one thread.
+/// Builds rate-limited log lines about leases: protection starting or ending (with its counts),
+/// failed hosts, and evictions. Events within one second of the previous lines are buffered and
+/// merged into one line per kind. Has no clock; confined to one thread.
 public final class EvictionLogAggregator {
     private static final long NANOS = 1_000_000L;
     private static final long MIN_INTERVAL_NANOS = 1_000 * NANOS;
     private static final int MAX_NAMES_PER_LINE = 10;
     private static final int MAX_HOST_CHARS = 100;
 
-    /// @param warning whether an operator should look
+    /// @param warning whether the line needs an operator's attention
     public record Line(boolean warning, String text) {}
 
     private final Map<ServiceName, Scope> suspended = new HashMap<>();
@@ -41,13 +42,13 @@ public final class EvictionLogAggregator {
     private boolean hasLogged;
     private long lastLoggedAt;
 
-    /// An eviction did not happen.
+    /// Records an eviction that failed.
     public void onEvictionFailed(String reason) {
         failures++;
         lastFailure = reason;
     }
 
-    /// The lines that are due.
+    /// Records a decision and returns the lines that are due.
     public List<Line> tick(long now, Decision decision) {
         trackScopes(now, decision.scopes());
         lostNodes.addAll(decision.lostNodes());
@@ -107,7 +108,7 @@ public final class EvictionLogAggregator {
         suspended.putAll(tripped);
     }
 
-    /// Says how lines refer to a node. Any thread.
+    /// Sets the function that names a node in log lines. Callable from any thread.
     public void setNodeNameResolver(IntFunction<String> names) {
         nodeNames = names;
     }
@@ -173,7 +174,7 @@ public final class EvictionLogAggregator {
         return lines;
     }
 
-    /// An instance may name its machine as it likes.
+    /// Removes control characters and truncates, because a client can give its machine any name.
     private static String sanitize(String host) {
         String line = host.replaceAll("\\p{Cntrl}", "?");
         return line.length() <= MAX_HOST_CHARS ? line : line.substring(0, MAX_HOST_CHARS) + "…";

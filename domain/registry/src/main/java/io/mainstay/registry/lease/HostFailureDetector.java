@@ -7,24 +7,27 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Tells the death of a machine from a fault of the network, by who was heard since.
+/// Distinguishes a host failure from a network fault, by checking which hosts have sent heartbeats
+/// since.
 ///
-/// A network that fails between them and us takes many hosts at a time, and a beat that was sent
-/// after that does not arrive. So silence is taken for death where few hosts are silent, and at
-/// least [#MIN_WITNESSES] others were heard *after* the silent ones had missed a beat: what carried
-/// those beats would have carried theirs. Few is one host, or the share of all hosts that is no
-/// mass loss of instances either. A host that had missed its beats before others were heard last
-/// did not fall silent with them: each such moment is judged for itself.
+/// A network fault affects many hosts at once, and no heartbeat sent after it arrives. Missing
+/// hosts are therefore considered dead if they are few, and at least [#MIN_WITNESSES] other hosts
+/// sent a heartbeat *after* they missed theirs: that network would have delivered their heartbeats
+/// too.
+///
+/// "Few" is one host, or the share of all hosts given by the global protection ratio. A host that
+/// missed its heartbeats before the last heartbeat of other missing hosts did not fail together
+/// with them, so each such group is evaluated separately.
 public final class HostFailureDetector {
 
-    /// Other hosts that must have been heard since.
+    /// The number of other hosts that must have sent a heartbeat since.
     public static final int MIN_WITNESSES = 2;
 
     private HostFailureDetector() {}
 
-    /// Hosts whose silent instances are dead; none if the network may have failed.
+    /// Returns the hosts whose missing instances are dead; empty if the network may have failed.
     ///
-    /// @param ratio share of all hosts that may be silent at a time, if that is more than one
+    /// @param ratio share of all hosts that may fail at the same time; one host always may
     public static Set<String> findDeadHosts(Collection<HostLiveness> hosts, double ratio) {
         int maxFailures = Math.max(1, (int) (ratio * hosts.size()));
         List<HostLiveness> unresponsive =
@@ -53,9 +56,9 @@ public final class HostFailureDetector {
         return dead;
     }
 
-    /// @param candidates hosts that may have fallen silent at the same moment
-    /// @param lastHeartbeatNanos when the first of them was heard last: who was lost before that
-    ///     has a story of its own
+    /// @param candidates hosts that may have stopped at the same moment
+    /// @param lastHeartbeatNanos the earliest of their last heartbeats; a host that was lost before
+    ///     then is a separate failure
     private static boolean failedTogether(
             List<HostLiveness> candidates, long lastHeartbeatNanos, Collection<HostLiveness> hosts, int maxFailures) {
         long missed = candidates.stream().mapToLong(HostLiveness::missedNanos).max().orElse(0);

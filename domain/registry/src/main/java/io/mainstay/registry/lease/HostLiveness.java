@@ -1,19 +1,20 @@
 package io.mainstay.registry.lease;
 
-/// What is known of one host when many instances are silent. Times are monotonic nanoseconds.
+/// The heartbeat state of all instances on one host, used when many instances are missing. Times
+/// are monotonic nanoseconds.
 ///
 /// @param host see [InstanceHostResolver]
-/// @param missing instances on it that are silent
-/// @param missedNanos when the last of these had missed a beat for certain; if there are none, the
-///     last of those that are late; meaningful if there are any
-/// @param late whether any instance on it has missed a beat
-/// @param lastHeartbeatNanos the last beat of anybody on it
+/// @param missing number of missing instances on the host
+/// @param missedNanos when the last missing instance (or, if there is none, the last late one) had
+///     definitely missed a heartbeat; meaningful only if there is such an instance
+/// @param late whether any instance on the host has missed a heartbeat
+/// @param lastHeartbeatNanos the last heartbeat of any instance on the host
 public record HostLiveness(
         String host, int missing, long missedNanos, boolean late, long lastHeartbeatNanos) {
 
-    /// Of one instance.
+    /// Creates the state for a single instance.
     ///
-    /// @param dueNanos when its next beat was due at the latest
+    /// @param dueNanos the deadline of its next heartbeat
     static HostLiveness of(
             String host, boolean isMissing, long heartbeatNanos, long dueNanos, long nowNanos) {
         boolean late = isMissing || nowNanos > dueNanos;
@@ -21,12 +22,12 @@ public record HostLiveness(
                 host, isMissing ? 1 : 0, late ? dueNanos : Long.MIN_VALUE, late, heartbeatNanos);
     }
 
-    /// The same under the name that others know.
+    /// Returns a copy under the host name that other nodes use.
     public HostLiveness withName(String name) {
         return new HostLiveness(name, missing, missedNanos, late, lastHeartbeatNanos);
     }
 
-    /// What two parts of the same host's instances say together.
+    /// Combines the states of two sets of instances on the same host.
     HostLiveness merge(HostLiveness other) {
         return new HostLiveness(
                 host,
@@ -38,12 +39,12 @@ public record HostLiveness(
                 Math.max(lastHeartbeatNanos, other.lastHeartbeatNanos));
     }
 
-    /// Whether nobody on it was heard since its silent ones missed their beats.
+    /// Returns whether the host has sent no heartbeat since its missing instances missed theirs.
     boolean isUnresponsive() {
         return missing > 0 && lastHeartbeatNanos <= missedNanos;
     }
 
-    /// Whether it had fallen silent before `nanos`, and nobody on it was heard since.
+    /// Returns whether the host missed a heartbeat before `nanos` and has sent none since.
     boolean wasLostBefore(long nanos) {
         return late && lastHeartbeatNanos <= missedNanos && missedNanos < nanos;
     }

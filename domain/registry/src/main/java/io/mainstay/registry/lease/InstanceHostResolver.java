@@ -6,8 +6,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Which instances share a machine: those that give it the same name, and those whose beats come from the same address. Who gives none is where
-/// others are that come from its address and give one, unless these disagree, as behind a proxy.
+/// Determines the host that an instance runs on. Instances share a host if they declare the same
+/// machine name, or if their heartbeats come from the same address. An instance without a machine
+/// name inherits the one declared by other instances with its address, unless they disagree, as
+/// they do behind a proxy.
 final class InstanceHostResolver {
 
     private static final String AMBIGUOUS = "";

@@ -2,26 +2,28 @@ package io.mainstay.registry.lease;
 
 import java.util.function.Consumer;
 
-/// A second opinion on an instance whose beats stopped while many others' did too.
+/// Checks whether an instance is still running after it stopped sending heartbeats together with
+/// many others.
 @FunctionalInterface
 public interface InstanceProbe {
 
-    /// Asks nobody: what protection holds stays held until it clears.
+    /// Probes nothing, so evictions stay suspended until protection ends.
     InstanceProbe NONE = (_, _, _, done) -> done.accept(ProbeResult.INCONCLUSIVE);
 
-    /// Tries to open a TCP connection, if that address may be asked at all. Does not block; `done` is called once, on any thread, within some
-    /// seconds.
+    /// Tries to open a TCP connection, if probing that address is allowed. Does not block; `done`
+    /// is called once, on any thread, within a few seconds.
     ///
-    /// @param address what the instance says of itself: a stranger's word
-    /// @param from IP address that its beats or its registration came from, empty if it is not known
+    /// @param address the address that the instance declares; untrusted
+    /// @param from the source IP address of its heartbeats or registration; empty if unknown
     void probe(String address, int port, String from, Consumer<ProbeResult> done);
 
     enum ProbeResult {
-        /// Connected: the process is there.
+        /// The connection succeeded: the process is running.
         ALIVE,
-        /// Refused by its host: nobody listens, the process is gone.
+        /// The host refused the connection: nothing is listening, so the process is dead.
         REFUSED,
-        /// Time-out or unreachable: says nothing about the instance.
+        /// The connection timed out or the host is unreachable, which says nothing about the
+        /// instance.
         INCONCLUSIVE
     }
 }

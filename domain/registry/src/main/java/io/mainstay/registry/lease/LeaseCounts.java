@@ -1,10 +1,11 @@
 package io.mainstay.registry.lease;
 
-/// What one node counts over all leases that it leads. Protection judges the sum of all nodes.
+/// One node's counts over the leases of the raft groups that it leads. Eviction protection uses the
+/// sum over all nodes.
 ///
-/// @param expected instances that should have beaten
-/// @param missing those of them that did not
-/// @param servicesWithMissing services that have such instances
+/// @param expected instances that should have sent a heartbeat
+/// @param missing expected instances that did not
+/// @param servicesWithMissing services that have a missing instance
 public record LeaseCounts(int expected, int missing, int servicesWithMissing) {
 
     public static final LeaseCounts NONE = new LeaseCounts(0, 0, 0);

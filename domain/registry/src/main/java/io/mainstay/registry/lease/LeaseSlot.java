@@ -11,17 +11,18 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Set;
 
-/// The lease of one registration. Beats come from any thread; all else belongs to the thread of the
-/// [EvictionDecider].
+/// The lease of one registration. Heartbeats arrive on any thread; all other state is confined to
+/// the thread of the [EvictionDecider].
 ///
-/// `lastBeat` is monotonic nanoseconds, or [#EVICTING] from the moment an eviction is proposed: the
-/// change from one to the other is atomic, so a beat either comes before (and the eviction does not
-/// happen) or is told to register again.
+/// `lastHeartbeat` is in monotonic nanoseconds, or [#EVICTING] once an eviction is proposed. That
+/// transition is atomic, so a heartbeat either comes first and prevents the eviction, or fails and
+/// makes the client register again.
 public final class LeaseSlot {
-    /// Key of the metadata that names the machine an instance runs on, where addresses do not tell.
+    /// The metadata key that names an instance's machine, for cases where the address does not
+    /// identify it.
     public static final String MACHINE_METADATA_KEY = "mainstay.machine";
 
-    /// In place of a last beat.
+    /// The value of `lastHeartbeat` while an eviction is pending.
     public static final long EVICTING = Long.MIN_VALUE;
 
     private static final long NANOS = 1_000_000L;
@@ -50,18 +51,20 @@ public final class LeaseSlot {
 
     private volatile long lastHeartbeat;
 
-    // Who spoke for the instance, when, and when it was last spoken for after a beat was overdue.
+    // The origin and time of the last heartbeat or registration, and the last time that one arrived
+    // after an overdue heartbeat.
     private volatile ClientOrigin origin = ClientOrigin.UNKNOWN;
     private volatile long lastContactAt;
     private volatile long recoveredAt;
 
-    // When another node took it over from a session, and the node of that session; 0 if none did.
+    // When the lease moved from a session to another node, and the node of that session; 0 if it
+    // never moved.
     private volatile long movedAt;
     private volatile int movedFrom;
 
     private volatile boolean forwardPending;
 
-    @SuppressWarnings("unused") // through BEATS
+    @SuppressWarnings("unused") // accessed through HEARTBEATS
     private long heartbeats;
 
     // Stall credit, see creditNanos.
@@ -71,7 +74,8 @@ public final class LeaseSlot {
     private long heartbeatsAtCredit;
     private int creditEndsAfterHeartbeats;
 
-    // Judgement. The beat that was the last when it was made; a newer beat voids it.
+    // The decider's state. A death confirmation records the last heartbeat at that time; a newer
+    // heartbeat voids it.
     boolean confirmedDead;
     boolean probing;
     long confirmedDeadHeartbeat;
@@ -107,17 +111,19 @@ public final class LeaseSlot {
         return ownerStampMs;
     }
 
-    /// Beats since the lease is kept here; a few may be lost if two come at the same moment.
+    /// Returns the number of heartbeats since this slot was created. Concurrent heartbeats may be
+    /// undercounted.
     public long heartbeats() {
         return (long) HEARTBEATS.getOpaque(this);
     }
 
-    /// Why the eviction is held, empty if it is not. Any thread.
+    /// Returns why the eviction is suspended, or an empty string. Callable from any thread.
     public String suspendReason() {
         return suspendReason;
     }
 
-    /// A beat, which another node may have heard before the last one here; false if an eviction is under way. Any thread, no lock.
+    /// Records a heartbeat, which may be older than the last one if another node forwarded it.
+    /// Returns false if an eviction is pending. Lock-free; callable from any thread.
     public boolean renew(long nowNanos) {
         while (true) {
             long before = lastHeartbeat;
@@ -135,10 +141,11 @@ public final class LeaseSlot {
         return oneNanos - otherNanos > 0 ? oneNanos : otherNanos;
     }
 
-    /// Who spoke for the instance last holds the lease. Any thread.
+    /// Records the origin of a heartbeat or registration. The most recent sender holds the lease.
+    /// Callable from any thread.
     ///
-    /// @param node raft id of the node that heard it
-    /// @param atNanos when it did
+    /// @param node raft id of the node that received it
+    /// @param atNanos when that node received it
     public void recordOrigin(ClientOrigin sender, int node, long atNanos) {
         if (atNanos - dueNanos(lastContactAt) > 0) {
             recoveredAt = atNanos;
@@ -150,7 +157,8 @@ public final class LeaseSlot {
         synchronized (this) {
             LeaseHolder before = origin.holder();
             if (origin != ClientOrigin.UNKNOWN && before.node() != node) {
-                // A word that comes late, or again, also when the node that spoke since is gone.
+                // Ignore a delayed or duplicate batch, even if the node with the newer heartbeat
+                // has been lost since.
                 if (atNanos - lastContactAt < 0) {
                     return;
                 }
@@ -164,7 +172,7 @@ public final class LeaseSlot {
         }
     }
 
-    /// Whoever held the lease of the former registration holds this one.
+    /// Copies the holder from the lease of the previous registration.
     void inheritHolder(LeaseSlot previous) {
         origin = previous.origin;
         lastContactAt = previous.lastContactAt;
@@ -173,31 +181,35 @@ public final class LeaseSlot {
         movedFrom = previous.movedFrom;
     }
 
-    /// Whether all that was heard last may be beats that waited in a socket which the client has left since: they came at once, after a silence.
+    /// Returns whether the latest heartbeats may have been buffered in a socket that the client has
+    /// since abandoned: they arrived in a burst after a gap.
     public boolean mayBeStale() {
         return lastContactAt - dueNanos(recoveredAt) < 0;
     }
 
-    /// Whether its beats may come through one of `nodes`: the one that heard it last, or the one before while the last has heard no more than a moment's worth.
+    /// Returns whether heartbeats may be arriving through one of `nodes`. That is the node that
+    /// received the last one, or the previous node if the lease has only just moved.
     boolean maySendVia(Set<Integer> nodes) {
         return nodes.contains(node())
                 || nodes.contains(movedFrom) && lastContactAt - dueNanos(movedAt) < 0;
     }
 
-    /// The node that heard it is gone: whoever speaks next holds the lease.
+    /// Forgets the holder's node after it was lost. The next sender becomes the holder.
     void clearNode() {
         origin = origin.withNode(0);
         movedFrom = 0;
     }
 
-    /// Whether the end of a session is the end of this instance. Where another node took it over a moment ago, words of the two may have crossed: then the next
-    /// beat or the end of the lease tells.
+    /// Returns whether the end of `session` evicts this instance. If the lease has only just moved
+    /// between nodes, their batches may have crossed; the next heartbeat or the lease expiry then
+    /// decides.
     public boolean endsWith(LeaseHolder session, long nowNanos) {
         return origin.holder().equals(session)
                 && !(movedFrom != 0 && nowNanos - dueNanos(movedAt) < 0);
     }
 
-    /// Whether other nodes are to be told of a beat for the first time since [#takeForForwarding].
+    /// Marks a heartbeat for forwarding. Returns true only for the first call since
+    /// [#takeForForwarding].
     public boolean markForForwarding() {
         if (forwardPending) {
             return false;
@@ -206,43 +218,44 @@ public final class LeaseSlot {
         return true;
     }
 
-    /// The next beat is to be told again. When the last one was, to be asked for after this; [#EVICTING] if it is being evicted.
+    /// Clears the forwarding mark, then returns the time of the last heartbeat, or [#EVICTING]. In
+    /// this order, a concurrent heartbeat is either included or marks the slot again.
     public long takeForForwarding() {
         forwardPending = false;
         return lastHeartbeat;
     }
 
-    /// Raft id of the node that hears it; 0 if that is not known.
+    /// Returns the raft id of the node that receives the heartbeats; 0 if unknown.
     public int node() {
         return origin.holder().node();
     }
 
-    /// Where the last beat or the registration came from.
+    /// Returns the origin of the last heartbeat or registration.
     public ClientOrigin origin() {
         return origin;
     }
 
-    /// Its IP address; empty if it is not known.
+    /// Returns the IP address of the origin; empty if unknown.
     public String address() {
         return origin.address();
     }
 
-    /// The name that the instance gives its machine; empty if it gives none.
+    /// Returns the machine name that the instance declares; empty if none.
     String machine() {
         return machine;
     }
 
-    /// The address that the instance gives itself.
+    /// Returns the address that the instance declares for itself.
     String declaredAddress() {
         return declaredAddress;
     }
 
-    /// When the beat after `heartbeatNanos` was due at the latest.
+    /// Returns the deadline of the heartbeat after `heartbeatNanos`.
     long dueNanos(long heartbeatNanos) {
         return heartbeatNanos + intervalNanos + intervalNanos / 2;
     }
 
-    /// Gives a whole new lease; also takes back an eviction that did not happen.
+    /// Grants a full lease from now. Also cancels the pending state of a failed eviction.
     public void restartLease(long nowNanos) {
         lastHeartbeat = nowNanos;
         confirmedDead = false;
@@ -253,21 +266,21 @@ public final class LeaseSlot {
         return lastHeartbeat == EVICTING;
     }
 
-    /// Milliseconds since the last beat. Any thread.
+    /// Returns the milliseconds since the last heartbeat. Callable from any thread.
     public long ageMs(long nowNanos) {
         long last = lastHeartbeat;
         return last == EVICTING ? durationNanos / NANOS : (nowNanos - last) / NANOS;
     }
 
-    /// Milliseconds until the lease ends, without credit. Any thread.
+    /// Returns the milliseconds until the lease expires, ignoring credit. Callable from any thread.
     public long remainingMs(long nowNanos) {
         return durationNanos / NANOS - ageMs(nowNanos);
     }
 
-    /// What one look at a slot says; `lastHeartbeat` is the beat that it is about.
+    /// The state of a slot at one moment, based on the heartbeat `lastHeartbeat`.
     record State(long lastHeartbeat, boolean expired, boolean missing) {}
 
-    /// Null if an eviction is under way.
+    /// Returns the slot's state, or null if an eviction is pending.
     @org.jspecify.annotations.Nullable
     State inspect(long nowNanos) {
         long last = lastHeartbeat;
@@ -282,13 +295,14 @@ public final class LeaseSlot {
         return new State(last, idleNanos > durationNanos, idleNanos > missingAfterNanos());
     }
 
-    /// True without allocation if nothing is wrong with this lease.
+    /// Returns whether the instance is neither missing nor being evicted. Does not allocate.
     boolean isHealthy(long nowNanos) {
         long last = lastHeartbeat;
         return last != EVICTING && nowNanos - last <= missingAfterNanos();
     }
 
-    /// Missing comes before overdue, so that when the first of many leases ends, the others that fell silent with it are counted.
+    /// An instance counts as missing before its lease expires. So when the first of many leases
+    /// expires, the instances that stopped at the same time are already counted.
     private long missingAfterNanos() {
         long before = Math.max(durationNanos - intervalNanos, intervalNanos + intervalNanos / 2);
         return Math.min(durationNanos, before);
@@ -298,8 +312,8 @@ public final class LeaseSlot {
         return LAST_HEARTBEAT.compareAndSet(this, seenHeartbeat, EVICTING);
     }
 
-    /// A whole new lease after the server was away for `outageNanos`, with credit for those who
-    /// backed off meanwhile.
+    /// Grants a full lease after the server was down for `outageNanos`, plus credit for clients
+    /// that backed off meanwhile.
     public void restartLeaseAfterOutage(long outageNanos, long nowNanos) {
         restartLease(nowNanos);
         stallCreditNanos = 0;
@@ -307,13 +321,15 @@ public final class LeaseSlot {
         grantCredit(0, outageNanos, nowNanos);
     }
 
-    /// The server did not read beats for `stallNanos`: that time does not count as silence.
+    /// Excludes `stallNanos`, during which the server read no heartbeats, from the time since the
+    /// last heartbeat.
     void creditStall(long stallNanos, long nowNanos) {
         grantCredit(stallNanos, stallNanos, nowNanos);
     }
 
-    /// A stall S longer than the interval h lets stock clients time out and back off, so they get min(10 h, 2 S + 2 h) on top;
-    /// several stalls add up to 10 h. Credit ends when beats come regularly again, or after max(10 h, 10 s).
+    /// A stall S longer than the heartbeat interval h makes stock clients time out and back off, so
+    /// they get an extra min(10 h, 2 S + 2 h). Several stalls add up to at most 10 h. The credit
+    /// ends when heartbeats are regular again, or after max(10 h, 10 s).
     private void grantCredit(long excludedNanos, long stallNanos, long nowNanos) {
         creditNanos(nowNanos);
         boolean backsOff = stallNanos > intervalNanos;

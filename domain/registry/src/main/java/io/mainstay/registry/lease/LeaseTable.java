@@ -15,8 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 
-/// A slot for each registration of this node. Apply threads add and remove (a service belongs to one of them), any thread finds
-/// and beats, the decider walks.
+/// Holds a [LeaseSlot] for each registration on this node. Apply threads add and remove slots (each
+/// service belongs to one thread), any thread looks them up and renews them, and the decider
+/// iterates over them.
 public final class LeaseTable implements AppliedChanges.Sink {
 
     private final LongSupplier nanoTime;
@@ -24,7 +25,7 @@ public final class LeaseTable implements AppliedChanges.Sink {
     private final ConcurrentSkipListMap<ServiceName, ServiceLeases> services =
             new ConcurrentSkipListMap<>();
 
-    /// The leases of one service, in order of instance id.
+    /// The leases of one service, sorted by instance id.
     public record ServiceLeases(
             ServiceName name, ConcurrentSkipListMap<String, LeaseSlot> byInstanceId) {}
 
@@ -43,8 +44,9 @@ public final class LeaseTable implements AppliedChanges.Sink {
         }
     }
 
-    /// A group that is rebuilt tells what its snapshot lacks as gone and, from its log, as there again: a beat in between must find its
-    /// lease.
+    /// Keeps only the last change per instance. A rebuilt raft group reports instances that its
+    /// snapshot lacks as deleted, then adds them again from its log. A heartbeat in between must
+    /// still find its lease.
     private static Collection<AppliedChanges.Entry> lastOfEach(List<AppliedChanges.Entry> changes) {
         if (changes.size() < 2) {
             return changes;
@@ -99,7 +101,7 @@ public final class LeaseTable implements AppliedChanges.Sink {
         return service == null ? List.of() : service.byInstanceId().values();
     }
 
-    /// All services, in order of their names.
+    /// Returns all services, sorted by name.
     public Collection<ServiceLeases> services() {
         return services.values();
     }

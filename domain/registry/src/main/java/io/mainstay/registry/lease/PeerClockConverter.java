@@ -1,9 +1,11 @@
 package io.mainstay.registry.lease;
 
-/// Brings moments of another node to the time of this one. Both are monotonic nanoseconds from origins of their own.
+/// Converts another node's timestamps to this node's clock. Both clocks are monotonic nanoseconds
+/// with unrelated origins.
 ///
-/// The difference is that of the fastest word so far, so a slow way makes nothing seem later than it was. It gives way by a thousandth of the time that passes, more
-/// than clocks drift apart; a node that began anew has another origin, which shows as a leap.
+/// The offset comes from the fastest batch so far, so network delay never makes an event seem later
+/// than it was. The offset may grow by a thousandth of the elapsed time, which exceeds any clock
+/// drift. A restarted node has a new origin, which is detected as a jump.
 final class PeerClockConverter {
     private static final long CLOCK_JUMP_NANOS = 10_000_000_000L;
     private static final long DRIFT_DIVISOR = 1_000;
@@ -16,7 +18,7 @@ final class PeerClockConverter {
         lastArrival = arrivedNanos;
     }
 
-    /// When a word was sent that arrived now.
+    /// Returns the local send time of a batch that has just arrived.
     long toLocal(long sentNanos, long arrivedNanos) {
         long extraDelay = arrivedNanos - sentNanos - offsetNanos;
         long elapsed = Math.max(0, arrivedNanos - lastArrival);

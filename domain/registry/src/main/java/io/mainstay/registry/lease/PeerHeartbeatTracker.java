@@ -10,31 +10,32 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// What the [EvictionDecider] knows of the other nodes that pass beats on. No clock; one thread.
-/// Times are monotonic nanoseconds of this node.
+/// Tracks the other nodes that forward heartbeats, for the [EvictionDecider]. Has no clock;
+/// confined to one thread. Times are this node's monotonic nanoseconds.
 ///
-/// - An instance is judged by the last complete word of the node that hears it, so a slow link or a
-///   long way ends no lease.
-/// - A node that says nothing for [#PEER_TIMEOUT_MS] is gone: what beat through it gets a whole
-///   lease from that moment, with credit for clients that back off, and is judged by this node's
-///   time until somebody hears it again.
-/// - A node that stood still says so; its clients could not beat meanwhile.
+/// - A lease is evaluated as of the last complete batch from the node that receives its heartbeats,
+///   so a slow link never expires it.
+/// - A node that sends nothing for [#PEER_TIMEOUT_MS] is lost. Instances that sent heartbeats
+///   through it get a full lease from that moment, plus credit for client backoff. They are
+///   evaluated by this node's time until some node receives their heartbeats again.
+/// - A node that stalled reports it, because its clients could not renew their leases meanwhile.
 public final class PeerHeartbeatTracker {
     private static final long NANOS = 1_000_000L;
 
-    /// Nodes that know an instance speak every [EvictionDecider#TICK_MS], others twice a second.
+    /// Nodes send a batch every [EvictionDecider#TICK_MS] if they know any instance, otherwise
+    /// twice a second.
     public static final long PEER_TIMEOUT_MS = 2_000;
 
     private final TreeMap<Integer, PeerState> peers = new TreeMap<>();
     private final TreeMap<Integer, PeerClockConverter> clocks = new TreeMap<>();
 
-    /// @param lastBatchAt its last word
-    /// @param completeAt its last word that left no beat behind
-    /// @param completeBatches how many such words there were
+    /// @param lastBatchAt time of the peer's last batch
+    /// @param completeAt time of its last complete batch, which left no heartbeat queued
+    /// @param completeBatches number of complete batches
     private record PeerState(
             long lastBatchAt, long completeAt, long completeBatches, LeaseCounts counts, List<HostLiveness> hosts) {}
 
-    /// When a word was sent, in the time of this node.
+    /// Converts the send time of a batch to this node's clock.
     ///
     /// @param sentNanos by the clock of `node`
     public long sentAt(int node, long sentNanos, long arrivedNanos) {
@@ -42,12 +43,12 @@ public final class PeerHeartbeatTracker {
                 .toLocal(sentNanos, arrivedNanos);
     }
 
-    /// A node told its beats, which are in their slots by now.
+    /// Records a batch from a node. Its heartbeats must already be applied to their slots.
     ///
     /// @param sentAt see [#sentAt]
-    /// @param complete whether these were all that it had
-    /// @param counts of the leases that it leads
-    /// @param hosts of these leases, in the time of this node
+    /// @param complete whether the batch contained all of the node's queued heartbeats
+    /// @param counts counts over the leases that the node leads
+    /// @param hosts host liveness according to those leases, in this node's time
     public void onBatch(
             int node,
             long now,
@@ -63,16 +64,16 @@ public final class PeerHeartbeatTracker {
                         : new PeerState(now, before.completeAt(), before.completeBatches(), counts, hosts));
     }
 
-    /// How much each node has said, for [#haveReportedSince].
+    /// Returns the number of complete batches per node, for [#haveReportedSince].
     SortedMap<Integer, Long> batchCounts() {
         TreeMap<Integer, Long> batchCounts = new TreeMap<>();
         peers.forEach((node, peer) -> batchCounts.put(node, peer.completeBatches()));
         return batchCounts;
     }
 
-    /// Whether everybody told all that he had heard when `batchCounts` were taken. The first word
-    /// after it may have been under way; the next one began when that was answered. Who is gone is
-    /// not waited for.
+    /// Returns whether every node has forwarded all heartbeats that it had received when
+    /// `batchCounts` was taken. That takes two complete batches: the first may already have been in
+    /// flight, and the second was built after the first was acknowledged. Lost nodes are ignored.
     boolean haveReportedSince(SortedMap<Integer, Long> batchCounts) {
         return batchCounts.entrySet().stream()
                 .allMatch(
@@ -82,7 +83,7 @@ public final class PeerHeartbeatTracker {
                         });
     }
 
-    /// Its clients could not beat for `stallNanos`.
+    /// Credits the clients of `node`, which could not renew their leases for `stallNanos`.
     public void onPeerStall(
             int node, long stallNanos, long now, Collection<ServiceLeases> services) {
         for (ServiceLeases service : services) {
@@ -94,7 +95,7 @@ public final class PeerHeartbeatTracker {
         }
     }
 
-    /// This node stood still itself and heard nobody.
+    /// Discounts a stall of this node, during which it could not receive batches.
     void onLocalStall(long nanos) {
         peers.replaceAll(
                 (_, peer) ->
@@ -106,7 +107,8 @@ public final class PeerHeartbeatTracker {
                                 peer.hosts()));
     }
 
-    /// Gives a whole lease to what beat through nodes that are gone; returns these.
+    /// Detects and returns newly lost nodes, and restarts the leases that were renewed through
+    /// them.
     Set<Integer> expireLostNodes(long now, Collection<ServiceLeases> services) {
         Set<Integer> lost = new HashSet<>();
         peers.forEach(
@@ -122,7 +124,7 @@ public final class PeerHeartbeatTracker {
                 for (LeaseSlot slot : service.byInstanceId().values()) {
                     if (slot.maySendVia(lost)) {
                         slot.restartLeaseAfterOutage(PEER_TIMEOUT_MS * NANOS, now);
-                        // Else a node that comes and goes would keep its dead alive.
+                        // Otherwise a flapping node would keep its dead instances alive.
                         slot.clearNode();
                     }
                 }
@@ -131,13 +133,13 @@ public final class PeerHeartbeatTracker {
         return lost;
     }
 
-    /// The moment at which the silence of an instance is measured.
+    /// Returns the time at which the age of a slot's last heartbeat is measured.
     long evaluationTime(LeaseSlot slot, long now) {
         PeerState peer = peers.get(slot.node());
         return peer == null ? now : peer.completeAt();
     }
 
-    /// What the others know of the machines of the instances that they lead.
+    /// Returns the host liveness that the other nodes reported for the instances that they lead.
     Stream<HostLiveness> hosts() {
         return peers.values().stream().flatMap(peer -> peer.hosts().stream());
     }

@@ -8,15 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
-/// Sessions that ended in a cluster, until it is known whether their clients had gone to another node before. One thread.
+/// Delays the evictions for ended sessions in a cluster, until it is known whether their clients
+/// had moved to another node. Confined to one thread.
 public final class PendingSessionEvictions {
 
     /// An instance whose session ended.
     ///
-    /// @param registration offset of the one that is meant
+    /// @param registration raft offset of the registration to evict
     public record SessionEnd(InstanceKey key, long registration, LeaseHolder session) {}
 
-    /// What ended between two ticks.
+    /// The sessions that ended between two ticks.
     private record Batch(SortedMap<Integer, Long> batchCounts, List<SessionEnd> ends) {}
 
     private final PeerHeartbeatTracker peers;
@@ -31,7 +32,7 @@ public final class PendingSessionEvictions {
         arrived.add(end);
     }
 
-    /// Those that every other node has spoken after.
+    /// Removes and returns the entries after which every other node has forwarded its heartbeats.
     public List<SessionEnd> pollDue() {
         if (!arrived.isEmpty()) {
             waiting.add(new Batch(peers.batchCounts(), arrived));

@@ -5,22 +5,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Which address this node may open a connection to when it asks whether a silent instance is
-/// there. What an instance says of itself is a stranger's word: it may name any machine, and a port
-/// of it.
+/// Decides which address this node may connect to when it probes a missing instance. The address
+/// that an instance declares is untrusted: it could name any host and port.
 ///
-/// Allowed is the address that its beats or its registration came from, and what an operator lists.
-/// For a client on this machine that is any address of this machine. Link-local, multicast and
-/// unspecified addresses are never asked, and no name is looked up.
+/// A probe may go to the source address of the instance's heartbeats or registration, or to a
+/// network that an operator lists. For a client on this machine, it may go to any address of this
+/// machine. Link-local, multicast and unspecified addresses are never probed, and host names are
+/// never resolved.
 ///
-/// @param allowedNetworks networks that may be asked whoever speaks for them
-/// @param isLocal whether this machine has that address
+/// @param allowedNetworks networks that may be probed regardless of the source address
+/// @param isLocal tests whether an address belongs to this machine
 public record ProbeAddressPolicy(List<Network> allowedNetworks, Predicate<InetAddress> isLocal) {
 
-    /// The address to ask; empty: nobody is asked.
+    /// Returns the address to probe; empty if no probe is allowed.
     ///
-    /// @param declared what the instance says of itself
-    /// @param from IP address that its beats came from, empty if it is not known
+    /// @param declared the address that the instance declares
+    /// @param from the source IP address of its heartbeats; empty if unknown
     public Optional<InetAddress> target(String declared, String from) {
         return parseLiteral(declared)
                 .filter(address -> !isForbidden(address))
@@ -51,14 +51,14 @@ public record ProbeAddressPolicy(List<Network> allowedNetworks, Predicate<InetAd
         }
     }
 
-    /// Addresses with the same first bits.
+    /// A CIDR block.
     ///
-    /// @param bits how many, 0 to 32 or 128
+    /// @param bits the prefix length, 0 to 32 (IPv4) or 128 (IPv6)
     public record Network(InetAddress address, int bits) {
 
-        /// Reads `10.1.0.0/16`, `fd00::/8` or one address.
+        /// Parses `10.1.0.0/16`, `fd00::/8` or a single address.
         ///
-        /// @throws IllegalArgumentException with a sentence for people
+        /// @throws IllegalArgumentException with a user-facing message
         public static Network parse(String text) {
             String[] parts = text.split("/", 2);
             try {
@@ -69,7 +69,7 @@ public record ProbeAddressPolicy(List<Network> allowedNetworks, Predicate<InetAd
                     return new Network(address, bits);
                 }
             } catch (IllegalArgumentException notAnAddress) {
-                // Refused below, like a length out of range.
+                // Rejected below, like a prefix length that is out of range.
             }
             throw new IllegalArgumentException(
                     "'"

@@ -1,20 +1,22 @@
 package io.mainstay.registry.lease;
 
-/// Whether evictions are held in one scope (a service, or all). Trips at once, ends when the share of silent instances stayed
-/// below a bound for some time.
+/// Tracks whether evictions are suspended in one scope (a service, or all services). Trips
+/// immediately, and clears after the share of missing instances has stayed below a threshold for
+/// some time.
 final class ProtectionAlarm {
     private boolean tripped;
     private long trippedAt;
     private boolean clearing;
     private long clearSince;
 
-    /// Of the moment when the most were silent together: those that are proven dead leave, and are counted no more.
+    /// The counts at the peak. Kept because instances that are confirmed dead are evicted and no
+    /// longer counted.
     private int peakMissing;
 
     private int expectedAtPeak;
 
-    /// @param thresholdExceeded whether too many are silent
-    /// @param hasNewExpiry whether a lease ended: before that there is nothing to hold
+    /// @param thresholdExceeded whether too many instances are missing
+    /// @param hasNewExpiry whether a lease has expired; until then there is no eviction to suspend
     void update(
             long now,
             boolean thresholdExceeded,
@@ -58,12 +60,12 @@ final class ProtectionAlarm {
         return trippedAt;
     }
 
-    /// How many instances fell silent together, at the most.
+    /// Returns the highest number of instances that were missing at once.
     int peakMissing() {
         return peakMissing;
     }
 
-    /// How many there were then.
+    /// Returns the number of expected instances at that moment.
     int expectedAtPeak() {
         return expectedAtPeak;
     }

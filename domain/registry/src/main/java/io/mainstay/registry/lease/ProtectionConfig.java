@@ -1,22 +1,22 @@
 package io.mainstay.registry.lease;
 
-/// When silence of many is taken for a fault of the network rather than death.
+/// The thresholds of eviction protection, which treats many missing instances as a network fault
+/// and suspends their eviction.
 ///
-/// @param enabled false: nothing is ever held
-/// @param serviceRatio a service trips above this share of silent instances, if it has at least
-///     `serviceMin`
+/// @param enabled if false, evictions are never suspended
+/// @param serviceRatio a service trips above this share of missing instances, if it has at least
+///     `serviceMin` instances
 /// @param serviceMin 4 by default
-/// @param smallServiceMin a smaller service of at least this many trips if all are silent and
-///     another service misses some too
-/// @param globalRatio all services trip above this share of silent instances, if at least
-///     `globalMin` are silent; also the share of all hosts
-///     that may fall silent at a time and be taken for dead machines, see [HostFailureDetector]
+/// @param smallServiceMin a smaller service with at least this many instances trips if all are
+///     missing and another service also has missing instances
+/// @param globalRatio the global rule trips above this share of missing instances, if at least
+///     `globalMin` are missing. Also the share of all hosts that may fail at once and be considered
+///     dead; see [HostFailureDetector]
 /// @param globalMin 10 by default
-/// @param clearRatio protection ends when the share stays below this for `clearAfterMs`
-/// @param clearAfterMs 10,000 by default; also how long an eviction still counts as a silent
-///     instance
-/// @param maxSuspendMs an instance is held no longer than this, 300,000 by default
-/// @param probeConcurrency probes at one time
+/// @param clearRatio protection ends when the missing share stays below this for `clearAfterMs`
+/// @param clearAfterMs 10,000 by default; also how long an evicted instance still counts as missing
+/// @param maxSuspendMs the longest suspension of one instance's eviction, 300,000 by default
+/// @param probeConcurrency maximum number of concurrent probes
 /// @param probeIntervalMs time between two probes of one instance
 public record ProtectionConfig(
         boolean enabled,
@@ -38,7 +38,7 @@ public record ProtectionConfig(
         return with(on, serviceRatio, serviceMin, globalRatio, globalMin, maxSuspendMs);
     }
 
-    /// With thresholds that an operator set; the rest stays.
+    /// Returns a copy with the thresholds that an operator can configure.
     public ProtectionConfig with(
             boolean on,
             double newServiceRatio,

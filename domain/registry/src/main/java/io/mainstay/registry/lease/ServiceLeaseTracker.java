@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// What the [EvictionDecider] remembers of one service, and what it counted at this tick.
+/// The per-service state of the [EvictionDecider], including the counts of the current tick.
 final class ServiceLeaseTracker {
     private static final long NANOS = 1_000_000L;
 
-    /// A lease that ran out; `seenHeartbeat` is its last beat.
+    /// An expired lease; `seenHeartbeat` is its last heartbeat.
     record ExpiredLease(LeaseSlot slot, long seenHeartbeat) {}
 
     final ProtectionAlarm alarm = new ProtectionAlarm();
@@ -19,7 +19,8 @@ final class ServiceLeaseTracker {
     int expected;
     int missing;
 
-    /// Times of the latest evictions without evidence of death: each still counts as a silent instance.
+    /// Times of recent evictions of instances that were not confirmed dead. Each still counts as a
+    /// missing instance.
     private final ArrayDeque<Long> unconfirmedEvictions = new ArrayDeque<>();
 
     void count(long now, ServiceLeases leases, PeerHeartbeatTracker peers, ProtectionConfig config) {
@@ -40,7 +41,8 @@ final class ServiceLeaseTracker {
         missing += unconfirmedEvictions.size();
     }
 
-    /// A condemned instance is known to be dead: it is neither expected nor missing.
+    /// Counts a slot that is not healthy. An instance that is confirmed dead is neither expected
+    /// nor missing.
     private void countSuspect(long now, LeaseSlot slot, long evaluationTime, ProtectionConfig config) {
         LeaseSlot.State state = slot.inspect(evaluationTime);
         if (state == null) {
@@ -71,7 +73,7 @@ final class ServiceLeaseTracker {
         unconfirmedEvictions.addLast(now);
     }
 
-    /// Whether a lease ended of somebody who is not known to be dead.
+    /// Returns whether a lease has expired whose instance is not confirmed dead.
     boolean hasNewExpiry() {
         return expired.stream().anyMatch(lease -> !lease.slot().isConfirmedDead(lease.seenHeartbeat()));
     }

@@ -12,14 +12,15 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Which instances of a service a subscriber wants. Immutable; two that say the same are equal, and their subscribers share one feed.
+/// Selects the instances of a service that a subscriber wants. Immutable. Equivalent selectors are
+/// equal, and their subscribers share one feed.
 ///
-/// @param zones sorted; an instance is in one of them, or in any if there are none
-/// @param labels an instance has all of them. Where it has no label of a name, its metadata of that name counts: Eureka's clients
-///     have metadata only
+/// @param zones sorted; an instance must be in one of them. Empty matches every zone
+/// @param labels an instance must have all of them. If it lacks a label, its metadata entry of that
+///     name is used, because Eureka clients have only metadata
 public record InstanceSelector(List<String> zones, SortedMap<String, String> labels) {
 
-    /// Every instance.
+    /// Matches every instance.
     public static final InstanceSelector ALL = new InstanceSelector(List.of(), Collections.emptySortedMap());
 
     public InstanceSelector {
@@ -27,14 +28,14 @@ public record InstanceSelector(List<String> zones, SortedMap<String, String> lab
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-    /// Of texts that a stranger sent; see [#validate].
+    /// Creates a selector from untrusted input; check it with [#validate].
     public static InstanceSelector of(Collection<String> zones, Map<String, String> labels) {
         return zones.isEmpty() && labels.isEmpty()
                 ? ALL
                 : new InstanceSelector(List.copyOf(zones), new TreeMap<>(labels));
     }
 
-    /// A sentence that says why it cannot be taken, or `null`.
+    /// Returns an error message, or `null` if the selector is valid.
     public @Nullable String validate() {
         return RegistryLimits.validateSelector(zones, labels);
     }
@@ -43,7 +44,6 @@ public record InstanceSelector(List<String> zones, SortedMap<String, String> lab
         return zones.isEmpty() && labels.isEmpty();
     }
 
-    /// Whether it wants this one.
     public boolean matches(RegisteredInstance instance) {
         if (!zones.isEmpty() && Collections.binarySearch(zones, instance.zone()) < 0) {
             return false;
@@ -58,12 +58,13 @@ public record InstanceSelector(List<String> zones, SortedMap<String, String> lab
         return true;
     }
 
-    /// Those of a list that it wants, in the same order.
+    /// Returns the matching instances, in the same order.
     List<RegisteredInstance> of(List<RegisteredInstance> instances) {
         return isAll() ? instances : instances.stream().filter(this::matches).toList();
     }
 
-    /// For people: `zones=a,b version=2`; empty for all.
+    /// Formats the selector for display, such as `zones=a,b version=2`; empty if it matches
+    /// everything.
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

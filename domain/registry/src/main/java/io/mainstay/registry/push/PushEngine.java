@@ -21,16 +21,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
-/// Tells subscribers of services what changed. It owns no thread: [#runOnce] does what is due and
-/// says how long there is nothing to do; `wake` is called when there is.
+/// Pushes service changes to subscribers. Owns no thread: [#runOnce] does the work that is due and
+/// returns how long to sleep, and `wake` is called when new work arrives.
 ///
-/// The first change of a service after a quiet time leaves at once, the next ones are gathered
-/// ([PushPacer]); all subscribers with one [InstanceSelector] that are at one revision share one
-/// [ServiceDelta]; who is slow is told once when it is ready, from where it was; all together send
-/// no more than a bound allows ([PushRateLimiter]). A subscriber's revision never goes back.
+/// The first change of a service after an idle period is sent immediately, and later ones are
+/// batched ([PushPacer]). All subscribers with the same [InstanceSelector] and revision share one
+/// [ServiceDelta]. A slow subscriber gets one merged delta when it is ready again.
+/// [PushRateLimiter] limits the total bandwidth. A subscriber's revision never decreases.
 public final class PushEngine implements AppliedChanges.Sink {
 
-    /// Selectors of one service at a time: each is filtered and encoded for itself.
+    /// Maximum distinct selectors per service. Each one is filtered and encoded separately.
     public static final int MAX_SELECTORS = 256;
 
     private static final long IDLE_WAIT_NANOS = 1_000_000_000L;
@@ -49,15 +49,14 @@ public final class PushEngine implements AppliedChanges.Sink {
     private final LongAdder bytes = new LongAdder();
     private final LongAdder waits = new LongAdder();
 
-    // Of the push thread.
+    // Confined to the push thread.
     private final List<ServiceChannel> batching = new ArrayList<>();
     private final Deque<PushSubscription> due = new ArrayDeque<>();
 
-    /// @param currentView the view of a service as it is now; of one without instances an empty one
-    ///     at a revision that is not
-    ///     behind its end
-    /// @param bytesPerSecond bound of all pushes together; 0 for none
-    /// @param wake lets the push thread call [#runOnce]; any thread calls it
+    /// @param currentView returns the current view of a service; for a service without instances,
+    ///     an empty view whose revision is not older than its removal
+    /// @param bytesPerSecond limit for all pushes together; 0 for none
+    /// @param wake makes the push thread call [#runOnce]; called from any thread
     public PushEngine(
             Clock clock,
             Function<ServiceName, ServiceInstancesView> currentView,
@@ -69,12 +68,13 @@ public final class PushEngine implements AppliedChanges.Sink {
         this.rateLimiter = new PushRateLimiter(bytesPerSecond, clock.nanoTime());
     }
 
-    /// Subscribes; the first push comes soon and says where the subscriber stands, also if nothing
-    /// changed.
+    /// Subscribes to a service. The first push follows shortly and confirms the subscriber's
+    /// revision, even if nothing changed.
     ///
-    /// @param revision that the subscriber has under this selector, of this cluster; 0 if none
-    /// @param clientName for people
-    /// @return `null` if the service has [#MAX_SELECTORS] other selectors
+    /// @param revision the revision that the subscriber already has, for this selector and from
+    ///     this cluster; 0 if none
+    /// @param clientName for display
+    /// @return `null` if the service already has [#MAX_SELECTORS] other selectors
     public @Nullable PushSubscription subscribe(
             String namespace,
             String service,
@@ -109,7 +109,7 @@ public final class PushEngine implements AppliedChanges.Sink {
                 });
         PushSubscription subscription = created.get();
         if (subscription != null) {
-            // What was applied before the channel could be seen is seen now.
+            // Pick up changes that were applied before the channel became visible.
             subscription.feed().channel().offer(currentView.apply(name));
             scheduleCatchUp(subscription);
         }
@@ -181,7 +181,8 @@ public final class PushEngine implements AppliedChanges.Sink {
         waits.increment();
     }
 
-    /// Does what is due; returns the nanoseconds until it wants to be called again. One thread only.
+    /// Does the work that is due, and returns the nanoseconds until the next call. Must be called
+    /// from a single thread.
     public long runOnce() {
         for (ServiceChannel next = changed.poll(); next != null; next = changed.poll()) {
             batching.add(next);
@@ -220,7 +221,8 @@ public final class PushEngine implements AppliedChanges.Sink {
         return waitNanos;
     }
 
-    /// Tells those who are due as far as the budget goes; returns the nanoseconds until it goes further, 0 if all are told.
+    /// Pushes to the subscribers that are due, as far as the rate limit allows. Returns the
+    /// nanoseconds until it can continue, or 0 if all are done.
     private long pushDue() {
         while (!due.isEmpty()) {
             long waitNanos = rateLimiter.waitNanos(clock.nanoTime());
@@ -232,15 +234,15 @@ public final class PushEngine implements AppliedChanges.Sink {
         return 0;
     }
 
-    /// @param subscriptions of what was asked for
-    /// @param behind of them, those that have not been told what there is
-    /// @param slowest those that are behind for longest first, as many as were asked for
+    /// @param subscriptions number of matching subscriptions
+    /// @param behind number of those that have not been sent the current revision
+    /// @param slowest the requested number of subscriptions, longest lag first
     public record SubscriptionListing(long subscriptions, long behind, List<PushSubscription> slowest) {}
 
-    /// Subscriptions of a namespace.
+    /// Lists the subscriptions of a namespace.
     ///
-    /// @param service empty for every service
-    /// @param max longer lists are cut
+    /// @param service empty for all services
+    /// @param max maximum length of the list
     public SubscriptionListing subscriptions(String namespace, String service, int max) {
         record Lag(long nanos, PushSubscription subscription) {}
         Comparator<Lag> order =
@@ -274,11 +276,11 @@ public final class PushEngine implements AppliedChanges.Sink {
         return clock.nanoTime();
     }
 
-    /// @param subscriptions present
-    /// @param behind of them, those that have not been told what there is
-    /// @param lagNanos for how long the one is behind that is so for longest
-    /// @param pushes sent since the start, `bytes` their size
-    /// @param full of them, those that said everything, `merged` those that covered more than one round
+    /// @param subscriptions number of current subscriptions
+    /// @param behind number of those that have not been sent the current revision
+    /// @param lagNanos lag of the slowest subscriber
+    /// @param pushes updates sent since startup; `bytes` is their total size
+    /// @param full number of full updates; `merged` counts updates that covered more than one round
     /// @param waits how often a subscriber was not ready
     public record Totals(
             long subscriptions,

@@ -1,19 +1,20 @@
 package io.mainstay.registry.push;
 
-/// Bytes that all pushes of a node together may take in a second. Pure; times are monotonic nanoseconds. A push is never cut: one that is
-/// larger than what is left is sent, and those after it wait the longer.
+/// A token bucket that limits the bytes per second of all pushes of a node. Has no clock; times are
+/// monotonic nanoseconds. A push is never split: one that exceeds the available bytes is still
+/// sent, and later pushes wait longer.
 final class PushRateLimiter {
 
     private static final double NANOS = 1e9;
 
-    /// Unused bytes are kept for this part of a second.
+    /// The bucket's capacity, in seconds of traffic.
     private static final double BURST_SECONDS = 0.1;
 
     private final double bytesPerSecond;
     private double availableBytes;
     private long refilledAt;
 
-    /// @param bytesPerSecond 0 for no bound
+    /// @param bytesPerSecond 0 for no limit
     PushRateLimiter(long bytesPerSecond, long now) {
         this.bytesPerSecond = bytesPerSecond;
         this.availableBytes = bytesPerSecond * BURST_SECONDS;
@@ -24,7 +25,7 @@ final class PushRateLimiter {
         availableBytes -= bytes;
     }
 
-    /// Nanoseconds until something may be sent; 0: now.
+    /// Returns the nanoseconds until the next push may be sent; 0 for now.
     long waitNanos(long now) {
         if (bytesPerSecond == 0) {
             return 0;

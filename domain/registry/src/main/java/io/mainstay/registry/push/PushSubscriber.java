@@ -1,13 +1,13 @@
 package io.mainstay.registry.push;
 
-/// Who is told: a subscription of a head's connection. Called by the push thread, or by whoever
-/// calls [PushSubscription#onReady()], never by two at a time; must not block.
+/// Receives the pushes of one subscription on a head's connection. Called by the push thread or by
+/// the caller of [PushSubscription#onReady()], never concurrently. Must not block.
 public interface PushSubscriber {
 
-    /// Whether more can be sent now. If not, the subscriber calls [PushSubscription#onReady()]
-    /// later and is then told once from where it was.
+    /// Returns whether the connection can take more data. If not, the subscriber must call
+    /// [PushSubscription#onReady()] later, and then gets one merged delta.
     boolean isReady();
 
-    /// Sends it; returns the bytes that it takes on the wire.
+    /// Sends a delta, and returns its size on the wire in bytes.
     int push(ServiceDelta delta);
 }

@@ -7,14 +7,15 @@ import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// One subscriber of one service, and the revision that it has. Turns never overlap: who comes while another is at work leaves it one more.
+/// One subscriber of one service, and the revision that it has. Pushes never overlap: a thread that
+/// finds another one pushing makes it run once more.
 public final class PushSubscription implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PushSubscription.class);
 
-    /// What the subscriber must be told in any case.
+    /// The minimum that the next push must contain.
     private enum Required {
         FULL_UPDATE,
-        /// Where it stands, also if nothing changed.
+        /// A confirmation of the subscriber's revision, even if nothing changed.
         REVISION,
         NOTHING
     }
@@ -26,7 +27,7 @@ public final class PushSubscription implements AutoCloseable {
     private final String clientName;
     private final AtomicInteger pendingRuns = new AtomicInteger();
 
-    /// Written under this.
+    /// Written under the lock of this object.
     private volatile Target target;
 
     private volatile long revision;
@@ -34,7 +35,7 @@ public final class PushSubscription implements AutoCloseable {
     private volatile boolean blocked;
     private volatile boolean closed;
 
-    /// @param revision that the subscriber has; 0 if none
+    /// @param revision the revision that the subscriber already has; 0 if none
     PushSubscription(
             PushEngine engine,
             SelectionFeed feed,
@@ -50,26 +51,28 @@ public final class PushSubscription implements AutoCloseable {
         this.behindSinceNanos = nowNanos;
     }
 
-    /// The subscriber was not ready and is now. Any thread.
+    /// Signals that a blocked subscriber can take data again. Callable from any thread.
     public void onReady() {
         if (blocked) {
             engine.scheduleCatchUp(this);
         }
     }
 
-    /// From now on another selector holds; the subscriber is told everything that it selects, at a revision that is not behind what it
-    /// has. A push that is under way may still come before. False if there are too many selectors; the old one holds then.
+    /// Switches to another selector. The subscriber gets a full update at a revision no lower than
+    /// its own; a push that is in flight may still arrive first. Returns false, and keeps the old
+    /// selector, if the service has too many selectors.
     public boolean select(InstanceSelector selector) {
         return engine.select(this, selector);
     }
 
-    /// As [#select(Selector)], while the engine holds the service's place.
+    /// Performs the switch for [#select(InstanceSelector)], inside the engine's atomic update of
+    /// the service's channel entry.
     synchronized void switchFeed(SelectionFeed feed, long nowNanos) {
         target = new Target(feed, Required.FULL_UPDATE);
         behindSinceNanos = nowNanos;
     }
 
-    /// Brings the subscriber to the present revision if it can take it.
+    /// Brings the subscriber to the current revision, if it is ready.
     void advance() {
         if (pendingRuns.getAndIncrement() != 0) {
             return;
@@ -85,7 +88,8 @@ public final class PushSubscription implements AutoCloseable {
         if (closed) {
             return;
         }
-        // Whoever becomes ready after this line sees that it is blocked, and asks again.
+        // Set before the check, so that a subscriber that becomes ready after this line sees the
+        // flag and schedules a catch-up.
         blocked = true;
         Target current = target;
         try {
@@ -98,7 +102,7 @@ public final class PushSubscription implements AutoCloseable {
                     current.required() == Required.FULL_UPDATE
                             ? current.feed().fullUpdate(revision)
                             : current.feed().deltaFrom(revision);
-            // A subscriber that knows more than this member waits until it has caught up.
+            // A subscriber that is ahead of this replica waits until the replica has caught up.
             if (delta.toRevision() < revision
                     || (current.required() == Required.NOTHING && delta.toRevision() == revision)) {
                 return;
@@ -112,22 +116,23 @@ public final class PushSubscription implements AutoCloseable {
         }
     }
 
-    /// The subscriber was told what `pushed` owed it. Another selector that came meanwhile has its
-    /// own due.
+    /// Records that the push required by `pushed` was sent. If the selector changed meanwhile, the
+    /// new target still requires its own push.
     private synchronized void onPushed(Target pushed) {
         if (target == pushed) {
             target = new Target(pushed.feed(), Required.NOTHING);
         }
     }
 
-    /// The feed moves on. A subscriber that is behind already stays so since when it was.
+    /// Called when the feed advances. A subscriber that is already behind keeps its earlier start
+    /// of lag.
     void markBehind(long nowNanos) {
         if (!isBehind()) {
             behindSinceNanos = nowNanos;
         }
     }
 
-    /// Who subscribes, for people.
+    /// Returns the subscriber's name, for display.
     public String clientName() {
         return clientName;
     }
@@ -148,23 +153,23 @@ public final class PushSubscription implements AutoCloseable {
         return target.feed().selector();
     }
 
-    /// The revision that was sent last.
+    /// Returns the revision that was sent last.
     public long revision() {
         return revision;
     }
 
-    /// The revision that there is, as it was when somebody looked last.
+    /// Returns the feed's revision as of its last refresh.
     public long latestRevision() {
         return target.feed().revision();
     }
 
-    /// The subscriber has not been told what there is.
+    /// Returns whether the subscriber has not been sent the current revision.
     public boolean isBehind() {
         Target current = target;
         return current.required() != Required.NOTHING || revision < current.feed().revision();
     }
 
-    /// For how long it is behind, in nanoseconds; 0 if it is not.
+    /// Returns how long the subscriber has been behind, in nanoseconds; 0 if it is up to date.
     public long lagNanos() {
         return isBehind() ? Math.max(0, engine.nanoTime() - behindSinceNanos) : 0;
     }

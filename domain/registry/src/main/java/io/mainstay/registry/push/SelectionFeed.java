@@ -15,28 +15,30 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What one selector sees of one service, how it came to be so, and the deltas that lead to it. Shared by all subscribers with
-/// that selector. Guarded by its own lock.
+/// The instances of one service that match one selector, with their recent history and cached
+/// deltas. Shared by all subscribers with that selector. Guarded by its own lock.
 ///
-/// Its revision is that of the service when the selection last changed, so a change outside of the selection moves nothing here. It
-/// looks at the service when it is asked, not at each change: a selection is filtered once for each round of pushes.
+/// The feed's revision is the service's revision when the selection last changed, so changes
+/// outside the selection do not advance it. The feed refreshes on demand rather than on each
+/// change, so a selection is filtered once per push round.
 final class SelectionFeed {
 
-    /// Rounds that are remembered. A subscriber that is further behind gets everything.
+    /// The number of rounds retained. A subscriber that is further behind gets a full update.
     static final int MAX_ROUNDS = 32;
 
-    /// Ids in these rounds, or as many as instances if these are more: a delta of more is not smaller than everything.
+    /// The limit on ids in the retained rounds, or the instance count if that is higher. A larger
+    /// delta would be no smaller than a full update.
     private static final int MAX_RETAINED_IDS = 64;
 
-    /// A delta with more entries than this share of the selection is not smaller than everything.
+    /// A delta with more entries than this share of the selection is replaced by a full update.
     private static final double MAX_DELTA_RATIO = 0.5;
 
-    /// An id whose instance came, went or changed.
+    /// The id of an instance that was added, removed or changed.
     ///
-    /// @param existedBefore it was there before
+    /// @param existedBefore whether the instance was in the selection before the change
     private record Change(String id, boolean existedBefore) {}
 
-    /// What led from one revision to the next.
+    /// The changes from one revision to the next.
     private record Round(long fromRevision, List<Change> changes) {}
 
     private final ServiceChannel channel;
@@ -48,12 +50,12 @@ final class SelectionFeed {
     private @Nullable ServiceDelta fullUpdate;
     private List<RegisteredInstance> selected;
 
-    /// The service's revision up to which the selection is as it is.
+    /// The service revision up to which the selection is current.
     private long serviceRevision;
 
     private volatile long revision;
 
-    /// Of the push thread: the revision of its last round.
+    /// The revision of the last push round. Confined to the push thread.
     private long pushedRevision;
 
     SelectionFeed(ServiceChannel channel, InstanceSelector selector) {
@@ -74,17 +76,18 @@ final class SelectionFeed {
         return selector;
     }
 
-    /// Changed only while the engine holds the service's place among the channels.
+    /// Modified only inside the engine's atomic update of this service's channel entry.
     Set<PushSubscription> subscriptions() {
         return subscriptions;
     }
 
-    /// As it was when somebody looked last.
+    /// Returns the revision as of the last refresh.
     long revision() {
         return revision;
     }
 
-    /// Whether there is more than at the last round. Push thread only.
+    /// Starts a push round, and returns whether the selection changed since the last one. Push
+    /// thread only.
     synchronized boolean startRound() {
         refresh();
         boolean changed = revision != pushedRevision;
@@ -92,8 +95,8 @@ final class SelectionFeed {
         return changed;
     }
 
-    /// What leads from `knownRevision` to what is selected now: everything if `knownRevision` is
-    /// not known here.
+    /// Returns the delta from `knownRevision` to the current selection, or a full update if that
+    /// revision is not retained.
     synchronized ServiceDelta deltaFrom(long knownRevision) {
         refresh();
         advanceTo(knownRevision);
@@ -104,8 +107,8 @@ final class SelectionFeed {
         return retained ? deltas.computeIfAbsent(knownRevision, this::mergeRounds) : fullUpdate();
     }
 
-    /// Everything that is selected now, at a revision that is not behind `minRevision` if the
-    /// service is not.
+    /// Returns a full update. Its revision is at least `minRevision`, provided that the service has
+    /// reached it.
     synchronized ServiceDelta fullUpdate(long minRevision) {
         refresh();
         advanceTo(minRevision);
@@ -134,7 +137,8 @@ final class SelectionFeed {
         }
     }
 
-    /// Somebody knows a revision of the service that changed nothing here: that is this feed's, too, so that nobody goes back.
+    /// Advances the feed to a service revision that a subscriber knows but that did not change the
+    /// selection, so that the subscriber's revision does not decrease.
     private void advanceTo(long knownRevision) {
         if (knownRevision > revision && knownRevision <= serviceRevision) {
             recordRound(selected, List.of(), channel.nowNanos());
@@ -156,7 +160,7 @@ final class SelectionFeed {
         revision = serviceRevision;
     }
 
-    /// Both lists are in order of instance ids.
+    /// Compares two lists that are sorted by instance id.
     private static List<Change> diff(List<RegisteredInstance> old, List<RegisteredInstance> current) {
         List<Change> changes = new ArrayList<>();
         int index = 0;
@@ -178,7 +182,8 @@ final class SelectionFeed {
     }
 
     private ServiceDelta mergeRounds(long knownRevision) {
-        // By id, whether who is at `known` has it: the first word on it since then says so.
+        // By id, whether a subscriber at `knownRevision` has the instance. The first change since
+        // then decides.
         TreeMap<String, Boolean> existedById = new TreeMap<>();
         int merged = 0;
         for (Round round : rounds) {

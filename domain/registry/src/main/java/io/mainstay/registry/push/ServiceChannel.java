@@ -11,8 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// A service that somebody subscribes to: as it is now, and a feed for each selector. Feeds come and go only while the engine
-/// holds the service's place among the channels; any thread reads.
+/// The push state of a service that has subscribers: its current view, and one feed per selector.
+/// Feeds are added and removed only inside the engine's atomic update of this service's channel
+/// entry. Any thread may read.
 final class ServiceChannel {
 
     private final ServiceName name;
@@ -21,17 +22,17 @@ final class ServiceChannel {
     private final ConcurrentHashMap<InstanceSelector, SelectionFeed> feeds = new ConcurrentHashMap<>();
     private final PushPacer pacer = new PushPacer();
 
-    /// It waits for the push thread.
+    /// Whether the channel is queued for the push thread.
     private final AtomicBoolean queued = new AtomicBoolean();
 
     private volatile ServiceInstancesView latest;
 
-    /// A change came that the push thread has not taken up. Guarded by this.
+    /// Whether there is a change that the push thread has not picked up. Guarded by this.
     private boolean changed;
 
     private volatile long changedNanos;
 
-    /// @param queue hands it to the push thread
+    /// @param queue hands the channel to the push thread
     ServiceChannel(
             ServiceName name, ServiceInstancesView initialView, Clock clock, Consumer<ServiceChannel> queue) {
         this.name = name;
@@ -48,7 +49,7 @@ final class ServiceChannel {
         return feeds.values();
     }
 
-    /// Of the push thread.
+    /// Push thread only.
     PushPacer pacer() {
         return pacer;
     }
@@ -57,7 +58,7 @@ final class ServiceChannel {
         return latest;
     }
 
-    /// When the first change came that the last round does not know, in monotonic nanoseconds.
+    /// Returns the time of the first change since the last round, in monotonic nanoseconds.
     long changedNanos() {
         return changedNanos;
     }
@@ -66,7 +67,7 @@ final class ServiceChannel {
         return clock.nanoTime();
     }
 
-    /// Takes a newer view and has it pushed; an older one, or the same, changes nothing.
+    /// Accepts a newer view and schedules a push. Ignores a view that is not newer.
     void offer(ServiceInstancesView view) {
         synchronized (this) {
             if (view.revision() <= latest.revision()) {
@@ -81,14 +82,14 @@ final class ServiceChannel {
         enqueue();
     }
 
-    /// Has it looked at by the push thread.
+    /// Queues the channel for the push thread, unless it is already queued.
     void enqueue() {
         if (!queued.getAndSet(true)) {
             queue.accept(this);
         }
     }
 
-    /// The push thread looks at it: what comes from here on queues it again.
+    /// Called when the push thread picks up the channel. Any later change queues it again.
     void onDequeued() {
         synchronized (this) {
             changed = false;
@@ -96,7 +97,7 @@ final class ServiceChannel {
         queued.set(false);
     }
 
-    /// The feed of a selector, a new one if need be; `null` if there are too many.
+    /// Returns the feed of a selector, creating it if needed; `null` if there are too many.
     @Nullable SelectionFeed feed(InstanceSelector selector) {
         SelectionFeed feed = feeds.get(selector);
         if (feed == null && feeds.size() < PushEngine.MAX_SELECTORS) {
@@ -106,7 +107,7 @@ final class ServiceChannel {
         return feed;
     }
 
-    /// A subscription leaves; a feed that nobody needs goes with it.
+    /// Removes a subscription, and its feed if that has no other subscriptions.
     void remove(SelectionFeed feed, PushSubscription subscription) {
         feed.subscriptions().remove(subscription);
         if (feed.subscriptions().isEmpty()) {

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.function.Function;
 
-/// What leads from one revision of a service to another, as one selector sees it. Immutable, and one object for all subscribers with
-/// that selector that were at the same revision, so a head encodes it once.
+/// The changes between two revisions of a service, as seen through one selector. Immutable. All
+/// subscribers with that selector and the same revision share one object, so a head encodes it only
+/// once.
 public final class ServiceDelta {
 
     private final ServiceName service;
@@ -46,7 +47,7 @@ public final class ServiceDelta {
         return service.service();
     }
 
-    /// The revision that it builds on; 0 if it is full.
+    /// Returns the base revision; 0 for a full update.
     public long fromRevision() {
         return fromRevision;
     }
@@ -55,28 +56,30 @@ public final class ServiceDelta {
         return toRevision;
     }
 
-    /// It says everything: what the subscriber has of the service and is not in [#put()] is gone.
+    /// Returns whether this is a full update: the subscriber must drop every instance of the
+    /// service that is not in [#put()].
     public boolean full() {
         return full;
     }
 
-    /// How many rounds of pushes it covers: more than one if its subscriber was slow or away, 0 if nothing changed.
+    /// Returns the number of push rounds that this delta covers: more than one if the subscriber
+    /// was slow or disconnected, 0 if nothing changed.
     int rounds() {
         return rounds;
     }
 
-    /// Instances that are new or changed, in order of their ids.
+    /// Returns the new and changed instances, sorted by id.
     public List<RegisteredInstance> put() {
         return put;
     }
 
-    /// Ids of instances that are gone, in order.
+    /// Returns the ids of removed instances, sorted.
     public List<String> removed() {
         return removed;
     }
 
-    /// What `encoder` makes of it, kept for all who ask: there is one encoder for a delta, its head's. Two threads may encode at the same
-    /// time; either result is good.
+    /// Returns the cached result of `encoder`. All callers must pass the same encoder, that of the
+    /// head. Two threads may encode concurrently; either result is valid.
     @SuppressWarnings("unchecked")
     public <T> T encoded(Function<ServiceDelta, T> encoder) {
         Object cached = encoded;

@@ -1,10 +1,14 @@
-/// Tells subscribers of a service what changed, from the revision that each has to the present one.
+/// Pushes the changes of a service to its subscribers, from each subscriber's revision to the
+/// current one.
 ///
 /// ```
-/// machine publishes → ServiceChannel (what is) → PushEngine (when, and to whom) → SelectionFeed (what that is for one selector)
-///                   → Subscriber (a head's connection)
+/// state machine → ServiceChannel (current view)
+///               → PushEngine (scheduling)
+///               → SelectionFeed (deltas for one selector)
+///               → PushSubscriber (a head's connection)
 /// ```
-/// Nobody has a queue: who is slow or busy is told later, once, from where it was to what then is. Start with [PushEngine].
+/// There are no per-subscriber queues: a slow subscriber later gets one merged delta. Start with
+/// [PushEngine].
 @NullMarked
 package io.mainstay.registry.push;
 

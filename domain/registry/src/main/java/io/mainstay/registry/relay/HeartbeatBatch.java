@@ -6,17 +6,20 @@ import io.mainstay.registry.lease.LeaseCounts;
 
 import java.util.List;
 
-/// What one node tells another of leases, every tenth of a second: the beats of its clients for
-/// which the other one is the judge, and what it judged itself.
+/// The message that one node sends another every 100 ms: the client heartbeats for raft groups that
+/// the receiver leads, and the sender's own lease status.
 ///
-/// @param sentNanos when, by the monotonic clock of the node that speaks
-/// @param complete whether there are no more beats than these; who is not among them did not beat
-/// @param stalledMs time in which the node stood still and heard nobody, since its last word
-/// @param counts of the leases that it leads
-/// @param suspended where it holds evictions, the rule over all included; a hundred at most
-/// @param heartbeats the last one of each instance since the last word
-/// @param sessionEnds of sessions, after these beats
-/// @param hosts whose instances it leads, while evictions are held anywhere; a thousand at most
+/// @param sentNanos send time, by the sender's monotonic clock
+/// @param complete whether the sender has no more heartbeats queued; if so, an instance that is not
+///     listed sent none
+/// @param stalledMs how long the sender stalled, and received no heartbeats, since its last batch
+/// @param counts counts over the leases that the sender leads
+/// @param suspended the scopes in which the sender has suspended evictions, including the global
+///     one; at most 100
+/// @param heartbeats the last heartbeat of each instance since the last batch
+/// @param sessionEnds sessions that ended after these heartbeats
+/// @param hosts the hosts of the instances that the sender leads, while evictions are suspended on
+///     any node; at most 1,000
 public record HeartbeatBatch(
         long sentNanos,
         boolean complete,
@@ -27,19 +30,19 @@ public record HeartbeatBatch(
         List<SessionEnd> sessionEnds,
         List<Host> hosts) {
 
-    /// A [io.mainstay.registry.lease.HostLiveness] with times before the word was sent, rounded
-    /// down.
+    /// A [io.mainstay.registry.lease.HostLiveness] whose times are ages at the batch's send time,
+    /// rounded down.
     ///
-    /// @param missedAgeMs -1 if nobody on it is late
+    /// @param missedAgeMs -1 if no instance on the host is late
     public record Host(String name, int missing, long missedAgeMs, boolean late, long heartbeatAgeMs) {}
 
-    /// @param ageMs how long before the word it came
-    /// @param address where it came from, as in [io.mainstay.registry.api.ClientOrigin]
-    /// @param session of a streaming client, or empty
+    /// @param ageMs how long before the batch the heartbeat arrived
+    /// @param address its source address, as in [io.mainstay.registry.api.ClientOrigin]
+    /// @param session the session id of a streaming client, or empty
     public record Heartbeat(InstanceKey key, long ageMs, String address, String session) {}
 
     /// An instance whose session ended.
     ///
-    /// @param registration offset of the one that is meant; a newer one stays
+    /// @param registration raft offset of the registration to evict; a newer registration is kept
     public record SessionEnd(InstanceKey key, long registration, String session) {}
 }

@@ -15,11 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The bytes of a [HeartbeatBatch]: its fields in the order of the record. A text is written where
-/// it first occurs, behind a 0, and then by its number from 1 on: many beats share service, address
-/// and session.
+/// Encodes and decodes a [HeartbeatBatch], with the fields in record order. Many heartbeats share
+/// service, address and session, so strings use a dictionary: the first occurrence is a 0 followed
+/// by the string, and later ones are its index, starting at 1.
 ///
-/// What a later release adds stands at the end, where this one does not look.
+/// Later releases append new fields at the end, which this release ignores.
 public final class HeartbeatBatchCodec implements RpcMethod.Codec<HeartbeatBatch> {
 
     private static final int HEARTBEAT_BYTES = 32;
@@ -106,7 +106,7 @@ public final class HeartbeatBatchCodec implements RpcMethod.Codec<HeartbeatBatch
             }
         }
 
-        /// An instance id is rarely there twice.
+        /// Instance ids rarely repeat, so they bypass the dictionary.
         void key(InstanceKey key) {
             text(key.namespace());
             text(key.service());

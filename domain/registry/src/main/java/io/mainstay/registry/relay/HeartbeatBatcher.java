@@ -22,21 +22,23 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
 
-/// Collects what this node hears and makes words of it for the nodes that lead. [#renewedSlots] and
-/// [#sessionEnds] are for any thread, all else for one. No clock.
+/// Collects the heartbeats that this node receives, and builds batches for the leaders.
+/// [#onHeartbeat] and [#onSessionEnded] are callable from any thread; everything else is confined
+/// to one. Has no clock.
 ///
-/// A node gets its next word when it has answered the last one, so a slow one gets fewer and larger
-/// words: of an instance only the last beat waits, and a word has at most [#MAX_BATCH_ENTRIES]
-/// beats. What a node did not answer is told again, to whoever leads by then.
+/// At most one batch per node is in flight, so a slow node gets fewer, larger batches. Only the
+/// last heartbeat of each instance is queued, and a batch has at most [#MAX_BATCH_ENTRIES]
+/// heartbeats. The contents of an unacknowledged batch are resent to the current leader.
 public final class HeartbeatBatcher {
 
-    /// Beats, and ends of sessions, in one word.
+    /// Maximum heartbeats, and maximum session ends, in one batch.
     public static final int MAX_BATCH_ENTRIES = 8_192;
 
-    /// Of all texts in one word, which keeps it below the limit of a question.
+    /// Maximum bytes of all strings in one batch. Keeps the batch below the size limit of an RPC
+    /// request.
     private static final int MAX_STRING_BYTES = 700_000;
 
-    /// More ends than this are forgotten: leases end by themselves.
+    /// Further session ends are dropped; their leases expire anyway.
     private static final int MAX_QUEUED_SESSION_ENDS = 200_000;
 
     private static final long NANOS = 1_000_000L;
@@ -47,7 +49,7 @@ public final class HeartbeatBatcher {
     private final TreeMap<Integer, PeerQueue> queues = new TreeMap<>();
     private List<HostLiveness> hosts = List.of();
 
-    /// What waits for one node, and what it has not answered.
+    /// The queued entries and the in-flight batch for one node.
     private static final class PeerQueue {
         private final ArrayDeque<LeaseSlot> heartbeats = new ArrayDeque<>();
         private final ArrayDeque<SessionEnd> ends = new ArrayDeque<>();
@@ -56,14 +58,14 @@ public final class HeartbeatBatcher {
         private @Nullable HeartbeatBatch inFlight;
     }
 
-    /// An instance beat here, or was registered here.
+    /// Queues an instance that sent a heartbeat to this node or registered here.
     public void onHeartbeat(LeaseSlot slot) {
         if (slot.markForForwarding()) {
             renewedSlots.add(slot);
         }
     }
 
-    /// A session ended here that held an instance.
+    /// Queues an instance whose session on this node ended.
     public void onSessionEnded(SessionEnd end) {
         if (queuedSessionEnds.incrementAndGet() <= MAX_QUEUED_SESSION_ENDS) {
             sessionEnds.add(end);
@@ -72,12 +74,12 @@ public final class HeartbeatBatcher {
         }
     }
 
-    /// What to tell at this moment, by node. Answer each with [#onResponse].
+    /// Returns the batches to send now, by node. Report the result of each to [#onResponse].
     ///
-    /// @param stalledMs how long this node stood still before this call
-    /// @param nodes the others of the cluster
-    /// @param leaderOf the node that judges an instance; nobody is told if it is none of `nodes`:
-    ///     who leads next gives everybody a whole lease
+    /// @param stalledMs how long this node stalled before this call
+    /// @param nodes the other nodes of the cluster
+    /// @param leaderOf returns the leader of an instance's raft group. If that is not in `nodes`,
+    ///     nothing is sent, because the next leader restarts all leases
     public SortedMap<Integer, HeartbeatBatch> nextBatches(
             long now,
             long stalledMs,
@@ -139,7 +141,7 @@ public final class HeartbeatBatcher {
             stringSizes.add(heartbeat.key(), heartbeat.address(), heartbeat.session());
         }
         List<SessionEnd> ends = new ArrayList<>();
-        // Behind the beats that came before them.
+        // Session ends are sent only after the heartbeats that preceded them.
         while (queue.heartbeats.isEmpty()
                 && !queue.ends.isEmpty()
                 && ends.size() < MAX_BATCH_ENTRIES
@@ -162,7 +164,7 @@ public final class HeartbeatBatcher {
         return batch;
     }
 
-    /// What the next words say of hosts.
+    /// Sets the host liveness data for the next batches.
     public void setHosts(List<HostLiveness> seen) {
         hosts = seen;
     }
@@ -182,7 +184,8 @@ public final class HeartbeatBatcher {
                 .toList();
     }
 
-    /// What the texts of a word take, each once, as [HeartbeatBatchCodec] writes them.
+    /// Sums the bytes of a batch's strings, counting a shared string once, as [HeartbeatBatchCodec]
+    /// writes it.
     private static final class StringSizeCounter {
         private final Set<String> seen = new HashSet<>();
         private int sum;
@@ -204,7 +207,7 @@ public final class HeartbeatBatcher {
         }
     }
 
-    /// @param acknowledged whether the node has the word
+    /// @param acknowledged whether the node received the batch
     public void onResponse(int node, boolean acknowledged) {
         PeerQueue queue = queues.get(node);
         if (queue == null || queue.inFlight == null) {

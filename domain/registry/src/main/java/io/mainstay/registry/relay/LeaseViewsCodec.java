@@ -10,7 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The bytes of the leases of one service: its name once, and why evictions are held only where that is not what stands before.
+/// Encodes and decodes the leases of one service. The service name is written once, and a suspend
+/// reason only if it differs from that of the previous lease.
 public final class LeaseViewsCodec implements RpcMethod.Codec<List<LeaseView>> {
 
     private static final int LEASE_BYTES = 48;

@@ -7,7 +7,7 @@ import io.mainstay.registry.state.ServiceName;
 
 import java.nio.ByteBuffer;
 
-/// The bytes of a service's name: namespace and service.
+/// Encodes and decodes a service name as namespace and service.
 public final class ServiceNameCodec implements RpcMethod.Codec<ServiceName> {
 
     @Override

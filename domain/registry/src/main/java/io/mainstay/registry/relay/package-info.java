@@ -1,5 +1,6 @@
-/// What the nodes of a cluster tell each other of leases: each node hears its own clients, and the
-/// leader of a service's raft group judges. Start with [HeartbeatBatch].
+/// Heartbeat forwarding between the nodes of a cluster. Each node receives the heartbeats of its
+/// own clients, and the leader of a service's raft group decides on evictions. Start with
+/// [HeartbeatBatch].
 @NullMarked
 package io.mainstay.registry.relay;
 

@@ -31,15 +31,16 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/// Tells the other nodes what this one hears of leases, and takes their words. All but
-/// [#onHeartbeat] and [#onSessionEnded] on the ticker's thread.
+/// Forwards client heartbeats to group leaders and receives those of other nodes. Confined to the
+/// ticker thread, except [#onHeartbeat] and [#onSessionEnded].
 final class HeartbeatExchange {
     private static final long NANOS = 1_000_000L;
 
-    /// A word that is lost is told again long before its node counts as gone.
+    /// Short enough that a lost batch is resent long before its sender counts as lost.
     private static final long TIMEOUT_MS = 600;
 
-    /// Between two words of a node that knows no instance: they only say that it is there.
+    /// The interval between batches when this node knows no instance. Such batches only show that
+    /// the node is alive.
     private static final long IDLE_INTERVAL_MS = 500;
 
     static final RpcMethod<HeartbeatBatch, Boolean> HEARTBEAT_BATCH =
@@ -64,14 +65,14 @@ final class HeartbeatExchange {
     private long lastSentAt;
     private volatile boolean isSingleNode;
 
-    /// Takes the end of a session of another node.
+    /// Receives the end of a session on another node.
     @FunctionalInterface
     interface SessionEndListener {
         void onSessionEnded(InstanceKey key, long registration, LeaseHolder session);
     }
 
-    /// @param currentLeaders the node that leads, by raft group; -1 where there is none
-    /// @param ticker runs tasks on the ticker's thread before the next decision
+    /// @param currentLeaders returns the leader by raft group; -1 if there is none
+    /// @param ticker runs tasks on the ticker thread before the next decision
     HeartbeatExchange(
             Clock clock,
             PeerRpc rpc,
@@ -101,7 +102,7 @@ final class HeartbeatExchange {
                 });
     }
 
-    /// Of more hosts nothing is told: a word stays small.
+    /// The host list is omitted above this size, so that a batch stays small.
     private static final int MAX_HOSTS = 1_000;
 
     private LeaseHolder selfHolder() {
@@ -116,21 +117,22 @@ final class HeartbeatExchange {
         return isSingleNode;
     }
 
-    /// An instance beat here or was registered here. Any thread.
+    /// Queues an instance that sent a heartbeat to this node or registered here. Callable from any
+    /// thread.
     void onHeartbeat(LeaseSlot slot) {
         if (!isSingleNode) {
             batcher.onHeartbeat(slot);
         }
     }
 
-    /// A session ended here. Any thread.
+    /// Queues the end of a session on this node. Callable from any thread.
     void onSessionEnded(InstanceKey key, long registration, String session) {
         batcher.onSessionEnded(new SessionEnd(key, registration, session));
     }
 
-    /// @param localCounts counts of the leases that are led here
-    /// @param suspendedLocally where evictions are held by this node
-    /// @param hosts what the instances that are led here say of machines
+    /// @param localCounts counts over the leases that this node leads
+    /// @param suspendedLocally the scopes in which this node has suspended evictions
+    /// @param hosts host liveness according to the instances that this node leads
     void tick(LeaseCounts localCounts, List<Scope> suspendedLocally, List<HostLiveness> hosts) {
         long now = clock.nanoTime();
         long lateMs = (now - lastTick) / NANOS - EvictionDecider.TICK_MS;
@@ -173,7 +175,8 @@ final class HeartbeatExchange {
                                                                         node, ack.isPresent()))));
     }
 
-    /// A new leader does not know who beats where: what this node heard is told once more.
+    /// Resends this node's heartbeats after a leader change, because a new leader does not know
+    /// which node each client uses.
     private void refreshLeaders() {
         Map<Integer, Integer> before = leaders;
         leaders = currentLeaders.get();
@@ -194,7 +197,7 @@ final class HeartbeatExchange {
         return leaders.getOrDefault(groupOf.applyAsInt(name), -1);
     }
 
-    /// Where other nodes hold evictions, as they said last.
+    /// Returns the scopes in which other nodes have suspended evictions, as last reported.
     List<Scope> suspendedElsewhere() {
         List<Scope> all = new ArrayList<>();
         suspendedByNode.values().forEach(all::addAll);

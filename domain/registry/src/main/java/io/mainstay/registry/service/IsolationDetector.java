@@ -8,55 +8,59 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Whether this node is cut off from whoever leads its raft groups, and who may register here all the same. Thread-safe.
+/// Detects that this node is isolated from the leader of a raft group, and decides which
+/// registrations it accepts anyway. Thread-safe.
 ///
 /// ```
-/// a leader ── none for a while ──> cut off: a newcomer is sent to another node once, then taken
-///    ^                                │
-///    └──── healing: a minute ─────────┘ in which the log tells what was decided meanwhile
+/// has leader ── no leader for the timeout ──> isolated
+///     ^                                          │ leader found
+///     └──────── after one minute ──────── recovering
 /// ```
+/// While isolated, the node redirects a registering instance to another node once, and accepts it
+/// provisionally if it retries. While recovering, the raft log delivers what the other nodes
+/// decided in the meantime.
 final class IsolationDetector {
 
-    /// All namespaces, in the list of those that are consistent.
+    /// The wildcard in the list of consistent namespaces.
     static final String ALL_NAMESPACES = "*";
 
     private static final long RECOVERY_NANOS = Duration.ofMinutes(1).toNanos();
 
-    /// Stock clients that have no other node come again after 30 s.
+    /// Stock clients that have no other node retry after 30 s.
     private static final long REDIRECT_RETENTION_NANOS = Duration.ofMinutes(5).toNanos();
 
     private static final int MAX_REDIRECTED = 100_000;
 
-    /// What to do with a registration.
+    /// The way to handle a registration.
     enum Decision {
-        /// It goes to the log.
+        /// Propose it to the raft log.
         PROPOSE,
-        /// Another node may have a leader.
+        /// Reject it, so that the client tries another node, which may have a leader.
         REDIRECT,
-        /// This node shows it until the log has it.
+        /// Serve it from this node until it is in the raft log.
         ACCEPT_PROVISIONALLY
     }
 
     private final long timeoutNanos;
     private final Set<String> consistentNamespaces;
 
-    /// By group: since when it has had no leader.
+    /// When each raft group lost its leader.
     private final Map<Integer, Long> leaderlessSince = new ConcurrentHashMap<>();
 
-    /// By group: when it had one again.
+    /// When each raft group had a leader again after isolation.
     private final Map<Integer, Long> recoveredAt = new ConcurrentHashMap<>();
 
-    /// When who was sent elsewhere, the earliest first.
+    /// When each instance was redirected, oldest first.
     private final LinkedHashMap<InstanceKey, Long> redirectedAt = new LinkedHashMap<>();
 
-    /// @param timeout without a leader, after which the node counts as cut off
-    /// @param consistentNamespaces namespaces in which nothing is taken then
+    /// @param timeout time without a leader after which the node counts as isolated
+    /// @param consistentNamespaces namespaces that accept no provisional registrations
     IsolationDetector(Duration timeout, Set<String> consistentNamespaces) {
         this.timeoutNanos = timeout.toNanos();
         this.consistentNamespaces = Set.copyOf(consistentNamespaces);
     }
 
-    /// @param leaders by group, -1 where there is none
+    /// @param leaders the leader by raft group; -1 if there is none
     void update(Map<Integer, Integer> leaders, long now) {
         leaders.forEach(
                 (group, leader) -> {
@@ -76,7 +80,8 @@ final class IsolationDetector {
         return since != null && now - since >= timeoutNanos;
     }
 
-    /// Whether the log may still tell what others decided while this node was cut off.
+    /// Returns whether the raft log may still deliver what other nodes decided while this node was
+    /// isolated.
     boolean isRecovering(int group, long now) {
         Long at = recoveredAt.get(group);
         return isIsolated(group, now) || at != null && now - at < RECOVERY_NANOS;

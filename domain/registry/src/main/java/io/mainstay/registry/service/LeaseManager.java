@@ -38,13 +38,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/// Runs the [EvictionDecider] on the ticker's thread: hands it the leases of the groups that are
-/// led here, proposes its evictions, asks its probes. What other threads have to tell it waits in a
-/// queue until the next tick.
+/// Runs the [EvictionDecider] on the ticker thread: passes it the leases of the raft groups that
+/// this node leads, proposes its evictions, and starts its probes. Events from other threads wait
+/// in a queue until the next tick.
 final class LeaseManager {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseManager.class);
 
-    /// Services with held evictions that other nodes are told of.
+    /// Maximum number of scopes with suspended evictions that are reported to other nodes.
     private static final int MAX_REPORTED_SCOPES = 100;
 
     private final Clock clock;
@@ -84,7 +84,7 @@ final class LeaseManager {
                         List.of());
     }
 
-    /// From here on other nodes are told and heard.
+    /// Starts the heartbeat exchange with the other nodes.
     ///
     /// @param leaders see [HeartbeatExchange]
     void start(PeerRpc rpc, Supplier<Map<Integer, Integer>> leaders) {
@@ -101,7 +101,7 @@ final class LeaseManager {
                         events::add);
     }
 
-    /// A beat or a registration came to this node.
+    /// Records a heartbeat or registration that this node received.
     void onHeartbeat(LeaseSlot slot, ClientOrigin origin) {
         HeartbeatExchange currentExchange = exchange;
         slot.recordOrigin(origin, currentExchange == null ? 0 : currentExchange.self(), clock.nanoTime());
@@ -110,11 +110,12 @@ final class LeaseManager {
         }
     }
 
-    /// Ends an instance whose session ended, unless somebody else holds its lease by now, or it was
-    /// registered anew after the offset `registration`. Who leads its raft group decides, in a
-    /// cluster when the others have told what they heard before.
+    /// Evicts an instance whose session ended, unless its lease has another holder by now, or it
+    /// registered again after the offset `registration`. The leader of its raft group decides. In a
+    /// cluster, the leader first waits until the other nodes have forwarded their earlier
+    /// heartbeats.
     ///
-    /// @param session as [LeaseHolder] names it
+    /// @param session see [LeaseHolder]
     void onSessionEnded(InstanceKey key, long registration, LeaseHolder session) {
         HeartbeatExchange currentExchange = exchange;
         int self = currentExchange == null ? 0 : currentExchange.self();
@@ -133,7 +134,8 @@ final class LeaseManager {
         }
     }
 
-    /// Then its client may have gone to a node that is not heard at the moment.
+    /// Returns whether the last heartbeats may be stale. The client may then have moved to a node
+    /// that is currently unreachable.
     private boolean mayBeStale(InstanceKey key) {
         LeaseSlot slot = table.find(key);
         return slot != null && slot.mayBeStale();
@@ -145,7 +147,8 @@ final class LeaseManager {
             evict.accept(
                     new Evict(end.key(), end.registration()),
                     outcome -> {
-                        // Refused or unknown: its lease ends by itself.
+                        // If the eviction is rejected or its outcome is unknown, the lease expires
+                        // anyway.
                     });
         }
     }
@@ -168,7 +171,7 @@ final class LeaseManager {
         ledGroups.put(group, true);
         HeartbeatExchange currentExchange = exchange;
         if (currentExchange != null && !currentExchange.isSingleNode()) {
-            // Its former leader may be gone, and those who beat there back off.
+            // The previous leader may be down, in which case its clients are backing off.
             events.add(() -> restartLeases(group));
         }
     }
@@ -188,8 +191,8 @@ final class LeaseManager {
         ledGroups.remove(group);
     }
 
-    /// Nobody could beat for `outageNanos`: everybody gets a whole lease from now, and credit for
-    /// the time away.
+    /// Restarts all leases, with credit for `outageNanos` during which no client could send
+    /// heartbeats.
     void restartAllLeases(long outageNanos) {
         events.add(
                 () -> {
@@ -202,7 +205,7 @@ final class LeaseManager {
                 });
     }
 
-    /// `done` is told on the ticker's thread.
+    /// Resumes the suspended evictions of a service. `done` runs on the ticker thread.
     void resumeEvictions(ServiceName name, Runnable done) {
         events.add(
                 () -> {

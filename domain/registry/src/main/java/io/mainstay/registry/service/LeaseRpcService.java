@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
-/// Asks the node that judges a service's leases what it knows, and answers for those that are judged here.
+/// Sends lease queries and requests to resume evictions to the leader of a service's raft group,
+/// and serves them for the groups that this node leads.
 final class LeaseRpcService {
 
     private static final RpcMethod<ServiceName, List<LeaseView>> LEASES =
@@ -38,7 +39,7 @@ final class LeaseRpcService {
     private final PeerRpc rpc;
     private final ToIntFunction<ServiceName> leaderOf;
 
-    /// @param leaderOf raft id of the node that judges a service, or -1
+    /// @param leaderOf returns the raft id of the leader for a service, or -1
     LeaseRpcService(
             Clock clock,
             LeaseTable table,
@@ -54,14 +55,14 @@ final class LeaseRpcService {
         rpc.serve(
                 RELEASE,
                 (_, name, done) -> {
-                    // Else another node judges by now, and who asks tries again.
+                    // If leadership has moved, send no response; the caller retries.
                     if (leaseManager.isLeader(name)) {
                         leaseManager.resumeEvictions(name, () -> done.accept(true));
                     }
                 });
     }
 
-    /// @param done told the leases in order of instance id; none if nobody answers
+    /// @param done receives the leases sorted by instance id; empty if the leader does not respond
     void fetchLeases(ServiceName name, Consumer<List<LeaseView>> done) {
         if (leaseManager.isLeader(name)) {
             done.accept(localLeases(name));
@@ -76,7 +77,7 @@ final class LeaseRpcService {
 
     /// See [io.mainstay.registry.api.ServiceRegistry#releaseProtection].
     ///
-    /// @param done told whether it happened
+    /// @param done receives whether the request succeeded
     void resumeEvictions(ServiceName name, Consumer<Boolean> done) {
         if (leaseManager.isLeader(name)) {
             leaseManager.resumeEvictions(name, () -> done.accept(true));
@@ -89,7 +90,7 @@ final class LeaseRpcService {
         }
     }
 
-    /// A service that is not led here has none to show.
+    /// Returns the leases of a service; empty if this node is not its leader.
     private List<LeaseView> localLeases(ServiceName name) {
         if (!leaseManager.isLeader(name)) {
             return List.of();

@@ -10,16 +10,16 @@ import io.mainstay.registry.state.RegistryMachine;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Brings the registry out of the groups with queues, where the first releases kept it.
+/// Moves the registry's state out of the data raft groups, where early releases stored it.
 public final class LegacyRegistryMigration implements StateMigration {
 
-    /// Held the switch of protection.
+    /// The raft group that stored the protection switch.
     private static final int LEGACY_PROTECTION_GROUP = GroupKind.QUEUES.id(1);
 
     private final SlotMap slots;
     private final TreeMap<Integer, RegistryMachine> legacyMachines = new TreeMap<>();
 
-    /// @param slots which group holds a service from now on
+    /// @param slots maps each service to its new raft group
     public LegacyRegistryMigration(SlotMap slots) {
         this.slots = slots;
     }

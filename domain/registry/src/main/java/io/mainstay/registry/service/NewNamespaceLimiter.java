@@ -5,25 +5,26 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// Namespaces whose first registrations are under way. They count as if they were there, so that many that come together cannot
-/// pass the bound. Thread-safe.
+/// Enforces the namespace limit while first registrations are pending. A pending namespace counts
+/// as existing, so concurrent registrations cannot exceed the limit. Thread-safe.
 final class NewNamespaceLimiter {
 
     private final int max;
 
-    /// Name to registrations under way.
+    /// The number of pending registrations by namespace.
     private final TreeMap<String, Integer> pending = new TreeMap<>();
 
-    /// @param max namespaces that may be there or under way
+    /// @param max limit on existing and pending namespaces together
     NewNamespaceLimiter(int max) {
         this.max = max;
     }
 
-    /// Whether a registration in this namespace may go on; then [#release] follows its outcome.
+    /// Returns whether a registration in this namespace may proceed. If so, call [#release] when it
+    /// completes.
     ///
-    /// @param used those that are there. Asked under the lock: who leaves is there before it
-    ///     leaves, so that nobody is missed between
-    ///     the two, and a name that is both counts once
+    /// @param used returns the existing namespaces. Called under the lock: a namespace exists
+    ///     before it is released, so none is missed, and one that is both existing and pending
+    ///     counts once
     synchronized boolean tryAcquire(String namespace, Supplier<Set<String>> used) {
         if (!pending.containsKey(namespace)) {
             Set<String> all = new TreeSet<>(used.get());

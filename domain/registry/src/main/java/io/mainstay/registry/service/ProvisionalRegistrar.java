@@ -31,16 +31,18 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Registrations while this node is cut off from the leader of their raft group: taken here, shown here, and brought into the log when there is a leader again. So is an
-/// instance that went on to beat here and that the others gave up meanwhile.
+/// Handles registrations while this node is isolated from the leader of their raft group. It
+/// accepts and serves them locally, and proposes them once there is a leader again. It does the
+/// same for an instance that kept sending heartbeats to this node while the other nodes evicted it.
 ///
-/// Streaming clients are left out: they find another node by themselves, and are told of nothing that is not in the log.
+/// Streaming clients are excluded: they fail over to another node by themselves, and are only sent
+/// what is in the raft log.
 final class ProvisionalRegistrar {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProvisionalRegistrar.class);
     private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /// A beat that comes so soon after the end of an instance may have been on its way.
+    /// A heartbeat this soon after an instance's removal may already have been in flight.
     private static final long IN_FLIGHT_MARGIN_MS = 1_000;
 
     private final Clock clock;
@@ -54,8 +56,9 @@ final class ProvisionalRegistrar {
     private final Set<InstanceKey> pending = ConcurrentHashMap.newKeySet();
     private long lastCheckAt;
 
-    /// @param visibleView a service as this node shows it, also one that is not there
-    /// @param submit brings a registration into the log
+    /// @param visibleView returns a service as this node serves it, even if the service does not
+    ///     exist
+    /// @param submit proposes a registration to the raft log
     ProvisionalRegistrar(
             Clock clock,
             RegistryGroups groups,
@@ -74,9 +77,9 @@ final class ProvisionalRegistrar {
         this.lastCheckAt = clock.nanoTime();
     }
 
-    /// Between the log of a raft group and what this node shows of it.
+    /// Returns the sink that overlays provisional instances on the changes of a raft group.
     ///
-    /// @param downstream takes both together
+    /// @param downstream receives the combined changes
     AppliedChanges.Sink overlaySink(AppliedChanges.Sink downstream, int group) {
         return byGroup.computeIfAbsent(
                 group, id -> new ProvisionalInstanceOverlay(downstream, visibleView, deletion -> isStillRenewing(id, deletion)));
@@ -97,7 +100,7 @@ final class ProvisionalRegistrar {
                 && groups.group(group).timeMs() - ageMs > deletion.atMs() + IN_FLIGHT_MARGIN_MS;
     }
 
-    /// The service as the log has it, if this node shows more; else null.
+    /// Returns the committed view of a service that has provisional instances; otherwise null.
     @Nullable ServiceInstancesView committedView(ServiceName name) {
         ProvisionalInstanceOverlay overlay = byGroup.get(groupOf(name));
         return overlay == null ? null : overlay.committedView(name);
@@ -107,7 +110,8 @@ final class ProvisionalRegistrar {
         return groups.groupOf(name.namespace(), name.service());
     }
 
-    /// False if the log is to have it, as ever. Otherwise `done` is told.
+    /// Handles a registration if the node is isolated, and calls `done`. Returns false if the
+    /// caller must propose it as usual.
     boolean register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
         InstanceKey key = registration.key();
         int group = groupOf(ServiceName.of(key));
@@ -155,7 +159,8 @@ final class ProvisionalRegistrar {
                 () -> done.accept(unavailable("This node cannot accept registrations at the moment.")));
     }
 
-    /// True if the instance was here only, and is no more; then `done` is told.
+    /// Removes a provisional instance. Returns true, and calls `done`, if the instance existed only
+    /// on this node.
     boolean cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
         ServiceName name = ServiceName.of(key);
         ProvisionalInstanceOverlay overlay = byGroup.get(groupOf(name));
@@ -185,7 +190,7 @@ final class ProvisionalRegistrar {
         }
     }
 
-    /// Often; one thread.
+    /// Must be called frequently, from one thread.
     void tick() {
         long now = clock.nanoTime();
         if (now - lastCheckAt < CHECK_INTERVAL_NANOS) {
@@ -206,7 +211,7 @@ final class ProvisionalRegistrar {
                 });
     }
 
-    /// Nobody else judges these leases: it has twice its time.
+    /// No leader tracks provisional leases, so they expire here, after twice their duration.
     private boolean isAlive(RegisteredInstance instance, long now) {
         LeaseSlot slot = table.find(instance.key());
         return slot != null && slot.ageMs(now) < 2L * instance.lease().durationMs();

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
-/// The thread of the [PushEngine]: sleeps until something is due or somebody wakes it.
+/// The thread that runs the [PushEngine]. Sleeps until work is due or it is woken.
 final class PushThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PushThread.class);
 
@@ -37,8 +37,8 @@ final class PushThread implements AutoCloseable {
             try {
                 waitNanos = engine.runOnce();
             } catch (RuntimeException e) {
-                // A subscriber's failure ends its subscription; whatever else comes here must not
-                // end the pushes of all.
+                // A subscriber's failure only closes its subscription. Any other exception must not
+                // stop the pushes to all subscribers.
                 LOG.error("Push iteration failed; continuing with the next one", e);
                 waitNanos = 0;
             }

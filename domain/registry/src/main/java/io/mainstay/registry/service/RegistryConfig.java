@@ -6,13 +6,17 @@ import io.mainstay.registry.lease.ProtectionConfig;
 import java.time.Duration;
 import java.util.Set;
 
-/// @param recentWindowMs how long a change stays in `RegistryView.recent`: 180,000, as Eureka's
+/// The registry's configuration.
+///
+/// @param recentWindowMs how long a change stays in `RegistryView.recent`; 180,000, as Eureka
 ///     clients expect
-/// @param pushBytesPerSecond bound of all pushes to subscribers of services together; 0 for none
-/// @param maxPendingBytes commands of one raft group that wait for their turn; more are refused
-/// @param isolationTimeout without a leader, after which a node takes registrations provisionally
-/// @param consistentNamespaces in which it takes none then; [IsolationDetector#ALL_NAMESPACES] for
-///     all
+/// @param pushBytesPerSecond limit for all pushes to service subscribers together; 0 for none
+/// @param maxPendingBytes limit on the queued commands of one raft group; further commands are
+///     rejected
+/// @param isolationTimeout time without a leader after which a node accepts registrations
+///     provisionally
+/// @param consistentNamespaces namespaces that accept no provisional registrations;
+///     [IsolationDetector#ALL_NAMESPACES] for all
 public record RegistryConfig(
         RegistryLimits limits,
         ProtectionConfig protection,

@@ -25,7 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The registry, as a part of the node: in the groups of the kind `SERVICES`.
+/// Plugs the service registry into the node. Its state is stored in the raft groups of kind
+/// `SERVICES`.
 public final class RegistryDomain implements Domain {
 
     private final DomainContext context;
@@ -78,7 +79,7 @@ public final class RegistryDomain implements Domain {
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
         return switch (group.kind()) {
             case SERVICES -> List.of(registry.machineFor(group));
-            // The first releases kept the registry there.
+            // Early releases stored the registry in these groups.
             case QUEUES -> List.of(new RetiredMachine(MachineId.REGISTRY));
             case META, SCRATCH, SINGLE -> List.of();
         };

@@ -10,10 +10,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// The raft groups that hold the registry: those of the kind `SERVICES`, which have a member on every node.
+/// The raft groups that store the registry. They are of kind `SERVICES` and have a replica on every
+/// node.
 ///
-/// @param groups may still be under construction when this is made: asked from [RegistryService#start()] on, not before
-/// @param slots which of them holds a service
+/// @param groups may still be under construction; not called before [RegistryService#start()]
+/// @param slots maps each service to its raft group
 public record RegistryGroups(Supplier<RaftGroups> groups, Supplier<SlotMap> slots) {
 
     List<RaftGroup> all() {
@@ -24,14 +25,14 @@ public record RegistryGroups(Supplier<RaftGroups> groups, Supplier<SlotMap> slot
         return groups.get().group(id);
     }
 
-    /// The node that leads, by id of the group; -1 where there is none.
+    /// Returns the leader by raft group id; -1 if there is none.
     Map<Integer, Integer> leaders() {
         Map<Integer, Integer> leaders = new TreeMap<>();
         all().forEach(group -> leaders.put(group.id(), group.status().leader()));
         return leaders;
     }
 
-    /// The same, but -1 also where this node does not hear the leader any more.
+    /// Like [#leaders], but also returns -1 if this node has lost contact with the leader.
     Map<Integer, Integer> reachableLeaders() {
         Map<Integer, Integer> leaders = new TreeMap<>();
         all().forEach(
@@ -42,7 +43,7 @@ public record RegistryGroups(Supplier<RaftGroups> groups, Supplier<SlotMap> slot
         return leaders;
     }
 
-    /// The time that no group has not reached yet, by which their entries are stamped.
+    /// Returns the earliest of the groups' clocks, which timestamp their entries.
     long timeMs() {
         return all().stream().mapToLong(RaftGroup::timeMs).min().orElse(0);
     }

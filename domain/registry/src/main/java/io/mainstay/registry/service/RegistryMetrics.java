@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What metrics and the overview say of the registry.
+/// Provides the registry's metrics and its section of the node overview.
 final class RegistryMetrics {
 
     private RegistryMetrics() {}

@@ -62,14 +62,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-/// The registry of this node.
+/// The service registry of this node.
 ///
 /// ```
-/// change → CommandBatcher → raft group → RegistryMachine → LeaseTable, RegistryViews → answer
-/// beat   → LeaseTable          ticker → LeaseDecider → evictions, which are changes
+/// change    → CommandBatcher → raft group → RegistryMachine
+///           → LeaseTable, RegistryViews → response
+/// heartbeat → LeaseTable
+/// ticker    → EvictionDecider → evictions, proposed as changes
 /// ```
-/// Made before the raft groups, which ask for [#machineFor]; [#start] when they run;
-/// [#onListenersOpened] when heads take connections.
+/// Lifecycle: created before the raft groups, which call [#machineFor]. Call [#start] once they
+/// run, and [#onListenersOpened] once the heads accept connections.
 public final class RegistryService implements ServiceRegistry, AutoCloseable {
     private static final Duration TICK_INTERVAL = Duration.ofMillis(EvictionDecider.TICK_MS);
     private static final Duration PRUNE_INTERVAL = Duration.ofSeconds(30);
@@ -87,7 +89,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                 }
             };
 
-    /// Holds the switch of protection.
+    /// The raft group that stores the protection switch.
     static final int PROTECTION_GROUP = GroupKind.SERVICES.id(1);
 
     private final Platform platform;
@@ -149,20 +151,20 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     /// @param groups may be under construction; see [RegistryGroups]
-    /// @param probe the second opinion on instances held by protection; [InstanceProbe#NONE] for
-    ///     none
+    /// @param probe checks instances whose eviction is suspended; [InstanceProbe#NONE] for no
+    ///     checks
     public static RegistryService open(
             Platform platform, RegistryGroups groups, RegistryConfig config, InstanceProbe probe) {
         return new RegistryService(platform, groups, config, probe);
     }
 
-    /// The state machine of a group of the kind `SERVICES`.
+    /// Returns the state machine for a raft group of kind `SERVICES`.
     public StateMachine<?, ?> machineFor(GroupInfo group) {
         return machines.computeIfAbsent(group.id(), id -> new RegistryMachine(sink(id)));
     }
 
     private AppliedChanges.Sink sink(int group) {
-        // Leases first: a beat that follows the answer finds its lease.
+        // Update leases first, so that a heartbeat that follows the response finds its lease.
         AppliedChanges.Sink visibleSink =
                 provisional.overlaySink(
                         applied -> {
@@ -177,15 +179,15 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         };
     }
 
-    /// [#start] of a node without others.
+    /// Starts the registry on a single node, without peers.
     public void start() {
         start(new PeerRpc(RpcTransport.STANDALONE));
     }
 
-    /// Begins to take changes. Call when the raft groups are started. No lease ends before
-    /// [#onListenersOpened].
+    /// Starts accepting changes. Call it after the raft groups have started. No lease expires
+    /// before [#onListenersOpened].
     ///
-    /// @param rpc asks the other nodes of the cluster
+    /// @param rpc sends requests to the other nodes of the cluster
     public void start(PeerRpc rpc) {
         leaseManager.start(rpc, groups::leaders);
         leaseRpc =
@@ -213,8 +215,9 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         running.add(threads.every("mainstay-recent", PRUNE_INTERVAL, () -> views.prune(groups.timeMs())));
     }
 
-    /// Heads take connections from now on: every lease begins anew, with credit for the time since this service was made, in which
-    /// nobody could beat, and may end. Call once.
+    /// Starts lease expiry. Call it once, when the heads accept connections. Every lease restarts,
+    /// with credit for the time since this service was created, during which no client could send
+    /// heartbeats.
     public void onListenersOpened() {
         leaseManager.restartAllLeases(platform.clock().nanoTime() - createdNanos);
         running.add(platform.threads().every("mainstay-leases", TICK_INTERVAL, this::tick));
@@ -273,8 +276,9 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         }
     }
 
-    /// Its first registration makes a namespace. Names are checked here and not where commands are applied: a log that was written
-    /// before there was a rule must give the same state.
+    /// Handles a first registration, which creates its namespace. The name is validated here and
+    /// not in the state machine, so that a log written before the naming rule existed still
+    /// produces the same state.
     private void registerInNewNamespace(InstanceRegistration registration, Consumer<ChangeOutcome> done) {
         String namespace = registration.key().namespace();
         if (!NamespaceName.isValid(namespace)) {
@@ -388,7 +392,8 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         submit(groups.groupOf(key.namespace(), key.service()), command, freesSpace, done);
     }
 
-    /// An eviction is the judgement of this node: if another one leads by now it counts for nothing.
+    /// Proposes an eviction as this leader's own decision. It has no effect if leadership has
+    /// moved.
     private void proposeEviction(RegistryCommand.Evict evict, Consumer<ChangeOutcome> done) {
         int group = groups.groupOf(evict.key().namespace(), evict.key().service());
         CommandBatcher<ChangeOutcome> batcher = batchers.get(group);
@@ -427,19 +432,20 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         return RenewOutcome.RENEWED;
     }
 
-    /// Tells subscribers of services what changes.
+    /// Returns the engine that pushes service changes to subscribers.
     public PushEngine pushEngine() {
         return pushEngine;
     }
 
-    /// A service as its raft group has it.
+    /// Returns a service as its raft group has it, without provisional instances.
     private ServiceInstancesView committedView(ServiceName name) {
         ServiceInstancesView committed = provisional.committedView(name);
         return committed != null ? committed : visibleView(name);
     }
 
-    /// A service as it is shown; of one that is not there an empty view at what is applied of its raft group, read first so that it is
-    /// not behind the service's end.
+    /// Returns a service as this node serves it. For a service that does not exist, returns an
+    /// empty view at the raft group's applied offset. That offset is read first, so that it is not
+    /// older than the service's removal.
     private ServiceInstancesView visibleView(ServiceName name) {
         RaftGroup group = groups.group(groups.groupOf(name.namespace(), name.service()));
         long applied = Math.max(0, group.status().appliedOffset());
@@ -449,8 +455,8 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                 : new ServiceInstancesView(name.namespace(), name.service(), applied, List.of(), Map.of());
     }
 
-    /// Removes an instance whose session ended, unless somebody else holds its lease by now, or it was registered anew after the offset
-    /// `registration`.
+    /// Evicts an instance whose session ended, unless its lease has another holder by now, or it
+    /// registered again after the offset `registration`.
     public void evict(InstanceKey key, long registration, LeaseHolder ended) {
         leaseManager.onSessionEnded(key, registration, ended);
     }
@@ -501,7 +507,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         return views.subscribe(namespace, listener);
     }
 
-    /// Ends the watch over leases. The raft groups are closed by whoever opened them.
+    /// Stops lease expiry and pushes. The raft groups are closed by their owner.
     @Override
     public void close() {
         running.forEach(Threads.Handle::close);

@@ -19,13 +19,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Asks an instance's port whether somebody listens, where a [ProbeAddressPolicy] allows it.
+/// Probes an instance by opening a TCP connection to its port, if the [ProbeAddressPolicy] allows
+/// it.
 record TcpProbe(Threads threads, ProbeAddressPolicy policy) implements InstanceProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpProbe.class);
     private static final int TIMEOUT_MS = 1_000;
 
-    /// Key of the networks that may be asked as well.
+    /// The configuration key for additional networks that may be probed.
     static final String NETWORKS_KEY = "registry.probe.networks";
 
     @Override
@@ -45,7 +46,7 @@ record TcpProbe(Threads threads, ProbeAddressPolicy policy) implements InstanceP
                 : InstanceProbe.NONE;
     }
 
-    /// @throws IllegalArgumentException with a sentence, if one cannot be read
+    /// @throws IllegalArgumentException with a user-facing message, if a network cannot be parsed
     static List<ProbeAddressPolicy.Network> networks(SettingValues values) {
         return values.list(NETWORKS_KEY).stream().map(ProbeAddressPolicy.Network::parse).toList();
     }

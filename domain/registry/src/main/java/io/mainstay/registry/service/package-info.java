@@ -1,4 +1,5 @@
-/// What heads call: proposes commands, renews leases, reads views. Start with [RegistryService].
+/// The registry implementation that heads call. It proposes commands, renews leases and reads
+/// views. Start with [RegistryService].
 @NullMarked
 package io.mainstay.registry.service;
 

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
 
-/// One answer to several changes: the newest revision if all were done, else what became of one that was not. Any thread.
+/// Combines the outcomes of several changes into one: the highest revision if all succeeded,
+/// otherwise one of the failures. Thread-safe.
 final class ChangeOutcomeCombiner implements Consumer<ChangeOutcome> {
 
     private final Consumer<ChangeOutcome> done;
@@ -14,7 +15,7 @@ final class ChangeOutcomeCombiner implements Consumer<ChangeOutcome> {
     private long revision;
     private @Nullable ChangeOutcome failed;
 
-    /// @param count of the changes, at least 1
+    /// @param count number of changes, at least 1
     ChangeOutcomeCombiner(int count, Consumer<ChangeOutcome> done) {
         this.remaining = count;
         this.done = done;

@@ -17,7 +17,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// One client process. Calls come from its connection, in order; answers on any thread.
+/// The registry session of one streaming client process. Calls come from its connection, in order;
+/// callbacks run on any thread.
 public final class RegistrySession {
 
     private final RegistrySessionManager manager;
@@ -28,10 +29,11 @@ public final class RegistrySession {
     private final String owner;
     private final RegistrySessionTerms terms;
 
-    /// What the client wants registered, by key. Guarded by this.
+    /// The registrations that the client has requested, by key. Guarded by this.
     private final Map<InstanceKey, InstanceRegistration> desired = new TreeMap<>();
 
-    /// Of them, registrations that are not answered: they have no lease yet, and nothing is lost. Guarded by this.
+    /// The requested registrations that are still pending. They have no lease yet, so they are not
+    /// reported as lost. Guarded by this.
     private final Map<InstanceKey, InstanceRegistration> pending = new HashMap<>();
 
     // Guarded by this.
@@ -63,17 +65,17 @@ public final class RegistrySession {
         return holder.session();
     }
 
-    /// As leases name it.
+    /// Returns this session as a lease holder.
     LeaseHolder holder() {
         return holder;
     }
 
-    /// Lets the client, and nobody else, come back to this session.
+    /// Returns the secret that the client must present to resume this session.
     public String secret() {
         return secret;
     }
 
-    /// Who beats: the same for a process as long as it lives, also over several sessions.
+    /// Returns the id of the client process, which stays the same across its sessions.
     public String clientId() {
         return clientId;
     }
@@ -82,7 +84,7 @@ public final class RegistrySession {
         return namespace;
     }
 
-    /// The user whose credentials opened it; empty without users.
+    /// Returns the user that opened the session; empty if there are no users.
     public String owner() {
         return owner;
     }
@@ -91,8 +93,8 @@ public final class RegistrySession {
         return terms;
     }
 
-    /// A frame came, whatever it says: every instance of the session is renewed. Returns the instances whose lease is no more: the
-    /// client registers them again.
+    /// Renews all instances of the session; called for every frame of any type. Returns the
+    /// instances whose lease no longer exists, which the client must register again.
     public List<InstanceKey> renew() {
         List<InstanceKey> lost = List.of();
         synchronized (this) {
@@ -111,9 +113,11 @@ public final class RegistrySession {
         return lost;
     }
 
-    /// Registers or updates. What is there already, equal and of the same client, is taken over without a change.
+    /// Registers or updates an instance. An identical instance of the same client is adopted
+    /// without a change.
     ///
-    /// @param registration its holder is this session's client, its lease the session's
+    /// @param registration must have this session's client as its holder, and the session's lease
+    ///     terms
     public void register(InstanceRegistration registration, Consumer<ChangeOutcome> done) {
         InstanceKey key = registration.key();
         boolean first;
@@ -149,7 +153,7 @@ public final class RegistrySession {
         return (current == null ? ClientOrigin.UNKNOWN : current.origin()).withHolder(holder);
     }
 
-    /// Whether one more registration of `key` leaves the session with at most `max` instances.
+    /// Returns whether the session would have at most `max` instances after registering `key`.
     public synchronized boolean hasRoomFor(InstanceKey key, int max) {
         return desired.size() < max || desired.containsKey(key);
     }
@@ -162,9 +166,10 @@ public final class RegistrySession {
         manager.cancel(key, done);
     }
 
-    /// Takes all instances out of traffic; the end of the connection then cancels them without a grace.
+    /// Sets all instances to OUT_OF_SERVICE. When the connection then closes, they are removed
+    /// without a grace period.
     ///
-    /// @param done told once, when all are out of traffic or one of them could not be taken out
+    /// @param done called once, with a failure if any instance could not be updated
     public void drain(Consumer<ChangeOutcome> done) {
         List<InstanceRegistration> drained = new ArrayList<>();
         synchronized (this) {
@@ -182,7 +187,8 @@ public final class RegistrySession {
         drained.forEach(registration -> manager.register(registration, origin(), combiner));
     }
 
-    /// The connection is gone; nothing happens if another one has taken its place. Without a grace, or draining, this is the end.
+    /// Handles a closed connection, unless another one has replaced it. Ends the session
+    /// immediately if it is draining or has no grace period.
     public void onDisconnected(RegistrySessionConnection closedConnection) {
         List<InstanceKey> existing;
         synchronized (this) {
@@ -200,7 +206,8 @@ public final class RegistrySession {
         manager.onEnded(this, existing);
     }
 
-    /// The client is back; returns false if the session has ended meanwhile.
+    /// Attaches the connection of a client that reconnected. Returns false if the session has
+    /// already ended.
     boolean resume(RegistrySessionConnection newConnection) {
         RegistrySessionConnection before;
         synchronized (this) {
@@ -223,8 +230,8 @@ public final class RegistrySession {
                 candidate.getBytes(java.nio.charset.StandardCharsets.UTF_8));
     }
 
-    /// Ends it if the grace of a broken connection is over; a client that comes back at the same time finds it either as it was or ended.
-    /// Returns whether it has ended now.
+    /// Ends the session if its grace period has expired, and returns whether it did. A client that
+    /// reconnects concurrently finds the session either intact or ended.
     boolean endIfGraceExpired(long nowNanos) {
         List<InstanceKey> existing;
         synchronized (this) {
@@ -237,7 +244,8 @@ public final class RegistrySession {
         return true;
     }
 
-    /// Ends it for good and returns what it held. Guarded by this.
+    /// Ends the session permanently and returns its instances. The caller must hold this object's
+    /// lock.
     private List<InstanceKey> end() {
         ended = true;
         List<InstanceKey> existing = List.copyOf(desired.keySet());
@@ -245,8 +253,8 @@ public final class RegistrySession {
         return existing;
     }
 
-    /// Whether `existing` is what `desired` asks for, so that nobody needs to be told of a
-    /// registration.
+    /// Returns whether `existing` already matches `desired`, so that no registration needs to be
+    /// proposed.
     static boolean isUnchanged(RegisteredInstance existing, InstanceRegistration desired) {
         return existing.holder().equals(desired.holder())
                 && existing.host().equals(desired.host())
@@ -264,7 +272,7 @@ public final class RegistrySession {
                 && existing.lease().equals(desired.lease());
     }
 
-    /// Without what an operator's weight adds.
+    /// Returns the attributes without the one that an operator's weight adds.
     private static Map<String, String> ownerAttributes(RegisteredInstance existing) {
         if (!existing.isWeightOverridden()) {
             return existing.attributes();

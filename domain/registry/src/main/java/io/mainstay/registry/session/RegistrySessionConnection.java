@@ -2,13 +2,14 @@ package io.mainstay.registry.session;
 
 import io.mainstay.registry.api.ClientOrigin;
 
-/// What a session has of its client's connection.
+/// The client connection of a registry session.
 public interface RegistrySessionConnection {
 
-    /// The client came back over another connection; this one is of no use any more. Any thread.
+    /// Called when the client has resumed its session on another connection, which makes this one
+    /// obsolete. Called from any thread.
     void onReplaced();
 
-    /// Where the client is.
+    /// Returns the client's origin.
     default ClientOrigin origin() {
         return ClientOrigin.UNKNOWN;
     }

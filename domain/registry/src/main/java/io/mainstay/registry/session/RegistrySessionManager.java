@@ -21,11 +21,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// All sessions of this node. Thread-safe. Owns no thread: [#tick] ends those whose client did not come back.
+/// Manages the registry sessions of this node. Thread-safe. Owns no thread: [#tick] ends the
+/// sessions whose client did not reconnect.
 public final class RegistrySessionManager {
     private static final Logger LOG = LoggerFactory.getLogger(RegistrySessionManager.class);
 
-    /// Random bytes of an id and of a secret.
+    /// The number of random bytes in a session id and in a secret.
     private static final int SECRET_BYTES = 18;
 
     private final ServiceRegistry registry;
@@ -34,19 +35,21 @@ public final class RegistrySessionManager {
     private final int maxSessions;
     private final ConcurrentHashMap<String, RegistrySession> sessions = new ConcurrentHashMap<>();
 
-    /// Sessions in their grace: a tick looks at these only, as there may be tens of thousands of others. Changed under the session's lock.
+    /// Sessions in their grace period. A tick checks only these, because there may be tens of
+    /// thousands of others. Modified under the session's lock.
     private final Set<RegistrySession> disconnected = ConcurrentHashMap.newKeySet();
 
-    /// The session that an instance belongs to: the one that registered it last.
+    /// The session that owns each instance, which is the one that registered it last.
     private final ConcurrentHashMap<InstanceKey, RegistrySession> holders = new ConcurrentHashMap<>();
 
-    /// Removes an instance that `ended` held, unless another one holds it by now or it was registered anew after the given registration.
+    /// Evicts an instance of the session `ended`, unless its lease has another holder by now, or it
+    /// registered again after the given registration.
     @FunctionalInterface
     public interface Evictor {
         void evict(InstanceKey key, long registration, LeaseHolder ended);
     }
 
-    /// @param maxSessions more are refused
+    /// @param maxSessions further sessions are rejected
     public RegistrySessionManager(ServiceRegistry registry, Evictor evictor, Clock clock, int maxSessions) {
         this.registry = registry;
         this.evictor = evictor;
@@ -54,10 +57,10 @@ public final class RegistrySessionManager {
         this.maxSessions = maxSessions;
     }
 
-    /// Opens a session; `null` if there are too many.
+    /// Opens a session. Returns `null` if the session limit is reached.
     ///
-    /// @param clientId the client's own name for its process
-    /// @param owner user of the credentials, empty without users
+    /// @param clientId the id that the client chose for its process
+    /// @param owner the authenticated user; empty if there are no users
     public @Nullable RegistrySession open(
             String clientId,
             String namespace,
@@ -82,7 +85,7 @@ public final class RegistrySessionManager {
         return session;
     }
 
-    /// The session that a client comes back to, with its connection in the place of the broken one.
+    /// Resumes the session of a client that reconnected, replacing its broken connection.
     public Optional<RegistrySession> resume(
             String id, String secret, String owner, String namespace, RegistrySessionConnection connection) {
         return Optional.ofNullable(sessions.get(id))
@@ -94,7 +97,7 @@ public final class RegistrySessionManager {
                                         && session.resume(connection));
     }
 
-    /// Ends sessions whose grace is over.
+    /// Ends the sessions whose grace period has expired.
     public void tick() {
         long now = clock.nanoTime();
         for (RegistrySession session : disconnected) {
@@ -106,7 +109,7 @@ public final class RegistrySessionManager {
         }
     }
 
-    /// Sessions there are, those in their grace included.
+    /// Returns the number of sessions, including those in their grace period.
     public int count() {
         return sessions.size();
     }
@@ -123,7 +126,9 @@ public final class RegistrySessionManager {
         disconnected.remove(session);
     }
 
-    /// @param existing what the session held when it ended
+    /// Removes an ended session and evicts its instances.
+    ///
+    /// @param existing the instances that the session held when it ended
     void onEnded(RegistrySession session, List<InstanceKey> existing) {
         disconnected.remove(session);
         sessions.remove(session.id());
@@ -150,7 +155,7 @@ public final class RegistrySessionManager {
         holders.remove(key, session);
     }
 
-    /// False if there is no lease any more.
+    /// Renews a lease. Returns false if it no longer exists.
     boolean renew(InstanceKey key, ClientOrigin origin) {
         return registry.renew(key, 0, origin) == RenewOutcome.RENEWED;
     }

@@ -2,10 +2,12 @@ package io.mainstay.registry.session;
 
 import io.mainstay.registry.api.LeaseTerms;
 
-/// What a client and this node agreed on.
+/// The timeouts that a streaming client and this node negotiated.
 ///
-/// @param lease of the process: a frame every interval, dead after the duration without one
-/// @param graceMs how long a client whose connection broke may take to come back, 0 to 60,000; 2,000 by default
+/// @param lease the lease of the client process: it sends a frame every interval, and expires after
+///     the duration without one
+/// @param graceMs time that a client has to reconnect after its connection breaks; 0 to 60,000, by
+///     default 2,000
 public record RegistrySessionTerms(LeaseTerms lease, int graceMs) {
 
     public static final int MAX_GRACE_MS = 60_000;

@@ -10,8 +10,8 @@ import io.mainstay.registry.command.RegistryFieldWriter;
 
 import java.util.SortedMap;
 
-/// An instance in a snapshot: its fields in the order of the record, without namespace and service, which stand once before all
-/// instances of a service.
+/// Encodes and decodes an instance in a snapshot, with the fields in record order. Namespace and
+/// service are omitted, because they are written once per service.
 final class InstanceCodec {
     private InstanceCodec() {}
 

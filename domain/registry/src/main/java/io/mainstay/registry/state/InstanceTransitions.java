@@ -11,12 +11,13 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// How one instance becomes another; pure functions.
+/// Pure functions that compute the next state of an instance for each command.
 public final class InstanceTransitions {
     private InstanceTransitions() {}
 
-    /// A registration replaces what was there, except an operator's override and weight, the time of the first UP, and data that is newer by
-    /// its owner's own stamp: then only the lease begins anew, as Eureka does it.
+    /// Applies a registration. It replaces the existing instance, but keeps an operator's status
+    /// override and weight, and the time of the first UP. If the existing data has a newer owner
+    /// timestamp, only the lease restarts, as in Eureka.
     ///
     /// @param before null if the instance is new
     public static RegisteredInstance register(
@@ -64,7 +65,8 @@ public final class InstanceTransitions {
                 offset);
     }
 
-    /// Counts until the owner says something else: so the status becomes the operator's whatever the owner said before.
+    /// Sets both the override and the declared status. The operator's status therefore applies,
+    /// whatever the owner reported before, until the owner reports again.
     static RegisteredInstance overrideStatus(RegisteredInstance before, ServiceInstanceStatus status, long offset, long timeMs) {
         return copyWith(
                 before, status, status, before.metadata(), offset, timeMs, before.registration());
@@ -75,7 +77,7 @@ public final class InstanceTransitions {
                 before, declared, null, before.metadata(), offset, timeMs, before.registration());
     }
 
-    /// @param weight an operator's, or [ServiceRegistry#OWNER_WEIGHT]
+    /// @param weight an operator's weight, or [ServiceRegistry#OWNER_WEIGHT]
     static RegisteredInstance overrideWeight(RegisteredInstance before, int weight, long offset, long timeMs) {
         boolean restoreOwnerWeight = weight == ServiceRegistry.OWNER_WEIGHT;
         return copyWith(
@@ -90,7 +92,8 @@ public final class InstanceTransitions {
                 before.registration());
     }
 
-    /// The attribute is this machine's alone: an owner that brings one of that name loses it.
+    /// Sets or removes the owner's weight attribute. It is reserved for the state machine, so a
+    /// client's attribute of that name is discarded.
     private static SortedMap<String, String> withOwnerWeight(
             SortedMap<String, String> attributes, @Nullable Integer weight) {
         if (weight == null && !attributes.containsKey(RegisteredInstance.OWNER_WEIGHT_ATTRIBUTE)) {

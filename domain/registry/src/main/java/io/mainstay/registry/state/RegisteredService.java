@@ -11,9 +11,11 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 
-/// One service of a [RegistryMachine]: its instances in order of their ids, and the raft offset of its last change.
+/// One service in a [RegistryMachine]: its instances sorted by id, and the raft offset of its last
+/// change.
 ///
-/// An array rather than a tree: each publish copies the whole list into a view, and copying an array of thousands costs microseconds.
+/// Uses an array rather than a tree, because each publish copies the whole list into a view, and
+/// copying an array of thousands takes microseconds.
 final class RegisteredService {
     private final ArrayList<RegisteredInstance> instances = new ArrayList<>();
     private final EnumMap<ServiceInstanceStatus, Integer> statusCounts =
@@ -43,12 +45,12 @@ final class RegisteredService {
     }
 
     private void count(RegisteredInstance instance, int sign) {
-        // Null takes the entry away.
+        // Returning null removes the entry.
         statusCounts.merge(
                 instance.status(), sign, (sum, change) -> sum + change == 0 ? null : sum + change);
     }
 
-    /// A copy of what there is now.
+    /// Returns an immutable copy of the current state.
     ServiceInstancesView view(ServiceName name) {
         return new ServiceInstancesView(
                 name.namespace(),
@@ -58,12 +60,12 @@ final class RegisteredService {
                 Collections.unmodifiableMap(new EnumMap<>(statusCounts)));
     }
 
-    /// Read-only, and as it is now: it changes with this service.
+    /// Returns a read-only live view of the instances.
     List<RegisteredInstance> instances() {
         return Collections.unmodifiableList(instances);
     }
 
-    /// The place of an instance, or -(place to insert) - 1.
+    /// Returns the index of an instance, or -(insertion point) - 1.
     private int indexOf(String instanceId) {
         int low = 0;
         int high = instances.size() - 1;

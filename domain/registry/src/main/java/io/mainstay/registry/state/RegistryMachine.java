@@ -39,10 +39,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// The services of one raft group. Owned by the group's apply thread.
+/// The state machine for the services of one raft group. Confined to the group's apply thread.
 ///
-/// A service is there as long as it has instances; its revision is the raft offset of its last change. What changed since the last
-/// publish goes to the [AppliedChanges.Sink], so a batch of many commands makes one view.
+/// A service exists as long as it has instances, and its revision is the raft offset of its last
+/// change. Each publish passes the changes since the previous one to the [AppliedChanges.Sink], so
+/// a batch of many commands produces one view.
 public final class RegistryMachine implements StateMachine<RegistryCommand, ChangeOutcome> {
     private final AppliedChanges.Sink sink;
     private final StringPool stringPool = new StringPool();
@@ -56,7 +57,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
         this.sink = sink;
     }
 
-    /// False if an operator has turned protection off. Any thread.
+    /// Returns false if an operator has turned eviction protection off. Callable from any thread.
     public boolean isProtectionEnabled() {
         return protectionEnabled;
     }
@@ -170,8 +171,8 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
         return new Done(offset);
     }
 
-    /// Takes over the services that are `filter` of a machine that nobody uses any more, with their
-    /// revisions.
+    /// Imports the services that match `filter`, with their revisions, from a machine that is no
+    /// longer in use.
     public void importServices(RegistryMachine other, Predicate<ServiceName> filter) {
         other.services.forEach(
                 (name, service) -> {
@@ -181,7 +182,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
                 });
     }
 
-    /// Takes over whether protection is on.
+    /// Imports the protection switch.
     public void importProtection(RegistryMachine other) {
         protectionEnabled = other.protectionEnabled;
     }

@@ -13,16 +13,16 @@ import java.util.SortedMap;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
-/// The bytes of a machine's snapshot, version 1.
+/// Encodes and decodes the snapshot of a [RegistryMachine], version 1.
 ///
 /// ```
 /// protection enabled (1) | per service: namespace, service, revision, count, instances
 /// ```
-/// Services and instances in the order of their names, so equal states give equal bytes.
+/// Services and instances are sorted by name, so equal states produce equal bytes.
 final class RegistrySnapshotCodec {
     static final int VERSION = 1;
 
-    /// Bytes gathered before they go to the sink.
+    /// The number of bytes buffered before a write to the sink.
     private static final int CHUNK_BYTES = 64 << 10;
 
     private RegistrySnapshotCodec() {}
@@ -72,7 +72,7 @@ final class RegistrySnapshotCodec {
         return protectionEnabled;
     }
 
-    /// Two independent checksums over the bytes of the snapshot.
+    /// Returns two independent checksums over the snapshot's bytes.
     static long digest(boolean protectionEnabled, SortedMap<ServiceName, RegisteredService> services) {
         CRC32C low = new CRC32C();
         CRC32 high = new CRC32();

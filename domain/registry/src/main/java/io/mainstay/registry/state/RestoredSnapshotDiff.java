@@ -8,8 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 
-/// What a restored snapshot changed, told like changes from the log, each at the time when it happened: so a delta reader that was
-/// there before a restart is led on, and a lease exists for each instance.
+/// Converts a restored snapshot into changes like those from the raft log, each with its original
+/// time. This lets clients that poll deltas continue across a restart, and creates a lease for each
+/// instance.
 final class RestoredSnapshotDiff {
     private RestoredSnapshotDiff() {}
 

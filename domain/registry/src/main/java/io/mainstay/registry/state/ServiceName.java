@@ -2,7 +2,7 @@ package io.mainstay.registry.state;
 
 import io.mainstay.registry.api.InstanceKey;
 
-/// Names one service.
+/// Identifies one service.
 public record ServiceName(String namespace, String service) implements Comparable<ServiceName> {
 
     public static ServiceName of(InstanceKey key) {

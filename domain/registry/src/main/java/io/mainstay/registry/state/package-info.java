@@ -1,4 +1,5 @@
-/// What a registry command does to the state of one raft group. Start with [RegistryMachine].
+/// The registry's state machine, which applies commands to the services of one raft group. Start
+/// with [RegistryMachine].
 @NullMarked
 package io.mainstay.registry.state;
 

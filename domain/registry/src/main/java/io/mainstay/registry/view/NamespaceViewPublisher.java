@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/// The present view of one namespace. Apply threads of several groups build the next one under a lock; readers take one volatile
-/// reference. A publish copies the map of the namespace's services and the lists of the changed ones, nothing else.
+/// Holds and publishes the current view of one namespace. The apply threads of several raft groups
+/// build the next view under a lock, and readers read one volatile reference. A publish copies only
+/// the namespace's service map and the lists of the changed services.
 final class NamespaceViewPublisher {
     private final String namespace;
     private final RecentChangeLog recent;
@@ -42,13 +43,14 @@ final class NamespaceViewPublisher {
         return !view.services().isEmpty() || !view.recent().isEmpty();
     }
 
-    /// Ends this object if nothing is in the namespace and nobody watches it: what comes later needs a new one. False: it goes on.
+    /// Retires this object if the namespace is unused and has no subscribers, and returns whether
+    /// it did. Later changes need a new object.
     synchronized boolean retireIfUnused() {
         retired = !isUsed() && subscriptions.isEmpty();
         return retired;
     }
 
-    /// False if this object is retired; then nothing was done.
+    /// Publishes changes. Returns false, without effect, if this object is retired.
     boolean apply(List<ServiceInstancesView> services, List<AppliedChanges.Entry> changes) {
         if (!publish(services, changes)) {
             return false;
@@ -57,7 +59,8 @@ final class NamespaceViewPublisher {
         return true;
     }
 
-    /// Forgets changes that left the window; a new view only if there were any.
+    /// Drops changes that are older than the delta window, and publishes a new view if there were
+    /// any.
     void prune(long nowMs) {
         synchronized (this) {
             if (!recent.prune(nowMs)) {
@@ -75,7 +78,7 @@ final class NamespaceViewPublisher {
         notifySubscribers();
     }
 
-    /// `null` if this object is retired.
+    /// Subscribes to the views. Returns `null` if this object is retired.
     @Nullable Subscription subscribe(Consumer<RegistryView> listener) {
         ViewSubscription subscription =
                 new ViewSubscription(this::current, listener, subscriptions);

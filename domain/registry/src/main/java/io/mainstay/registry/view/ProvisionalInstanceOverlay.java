@@ -21,17 +21,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// What this node shows of one raft group beside its log: instances that are here while nobody
-/// leads the group, and are in the log only later.
+/// Overlays provisional instances on the committed state of one raft group. This node accepts them
+/// while the group has no leader, and they reach the raft log later.
 ///
-/// | what happens | what is shown |
+/// | event | readers see |
 /// |---|---|
-/// | an instance [is taken][#put] | it, in place of the log's if there is one |
-/// | the log has it as new as that, or newer | the log's |
-/// | the log lost one that [beats on][#ProvisionalInstances] | it, as it was |
-/// | it [leaves][#remove] | what the log has |
+/// | an instance [is added][#put] | it, instead of any committed version |
+/// | an equally new or newer version is committed | the committed version |
+/// | the log removes an instance that is still renewing | it, unchanged |
+/// | the instance [is removed][#remove] | the committed version, if any |
 ///
-/// Changes belong to the group's apply thread; any thread may read.
+/// Modified only on the group's apply thread; any thread may read.
 public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
 
     private final AppliedChanges.Sink downstream;
@@ -40,10 +40,10 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
     private final Map<ServiceName, OverlaidService> services = new ConcurrentHashMap<>();
     private long lastOffset;
 
-    /// A service with instances that are not in the log.
+    /// A service that has provisional instances.
     ///
-    /// @param committed as the log has it
-    /// @param instances by id
+    /// @param committed the service as the raft log has it
+    /// @param instances the provisional instances by id
     private record OverlaidService(ServiceInstancesView committed, SortedMap<String, RegisteredInstance> instances) {
 
         OverlaidService committed(ServiceInstancesView newer) {
@@ -62,7 +62,7 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
             return new OverlaidService(committed, all);
         }
 
-        /// Both together.
+        /// Returns the committed and provisional instances combined.
         ServiceInstancesView view() {
             if (instances.isEmpty()) {
                 return committed;
@@ -88,10 +88,11 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
         }
     }
 
-    /// @param downstream what readers of this node see
-    /// @param visibleView a service as it is shown, also one that is not there
-    /// @param isStillRenewing whether the instance that this entry of the log deletes is heard here
-    ///     since then
+    /// @param downstream receives what readers of this node see
+    /// @param visibleView returns a service as this node serves it, even if the service does not
+    ///     exist
+    /// @param isStillRenewing tests whether the instance that a log entry deletes has sent a
+    ///     heartbeat to this node since
     public ProvisionalInstanceOverlay(
             AppliedChanges.Sink downstream,
             Function<ServiceName, ServiceInstancesView> visibleView,
@@ -101,12 +102,12 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
         this.isStillRenewing = isStillRenewing;
     }
 
-    /// In place of the raft offset of a registration. None comes twice.
+    /// Returns a unique negative substitute for the raft offset of a registration.
     public long nextOffset() {
         return --lastOffset;
     }
 
-    /// All of them. Any thread.
+    /// Returns all provisional instances. Callable from any thread.
     public List<RegisteredInstance> all() {
         if (services.isEmpty()) {
             return List.of();
@@ -116,19 +117,20 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
         return all;
     }
 
-    /// Any thread.
+    /// Callable from any thread.
     public boolean contains(InstanceKey key) {
         OverlaidService service = services.get(ServiceName.of(key));
         return service != null && service.instances.containsKey(key.instanceId());
     }
 
-    /// The service as the log has it, if this node shows more; else null. Any thread.
+    /// Returns the committed view of a service that has provisional instances; otherwise null.
+    /// Callable from any thread.
     public @Nullable ServiceInstancesView committedView(ServiceName name) {
         OverlaidService service = services.get(name);
         return service == null ? null : service.committed;
     }
 
-    /// Shows an instance that is not in the log, or not like this.
+    /// Adds an instance that is not in the raft log, or differs from the version there.
     public void put(RegisteredInstance instance, long atMs) {
         ServiceName name = ServiceName.of(instance.key());
         OverlaidService before = services.get(name);
@@ -142,7 +144,7 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
         publish(after, isNew ? Kind.ADDED : Kind.MODIFIED, instance, atMs);
     }
 
-    /// From here on the log alone says what there is of this instance.
+    /// Removes a provisional instance, so that only its committed state is visible.
     public void remove(InstanceKey key, long atMs) {
         ServiceName name = ServiceName.of(key);
         OverlaidService before = services.get(name);
@@ -206,7 +208,8 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
         return new AppliedChanges(committedChanges.services(), changes);
     }
 
-    /// Whether this node shows something newer of the instance. If not, the log's counts from here on.
+    /// Returns whether the provisional instance is newer than this change. If it is not, it is
+    /// dropped in favor of the committed version.
     private boolean isSuperseded(AppliedChanges.Entry change) {
         InstanceKey key = change.instance().key();
         OverlaidService service = services.get(ServiceName.of(key));
@@ -218,7 +221,7 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
                 || change.instance().ownerStampMs() < provisional.ownerStampMs()) {
             return true;
         }
-        // Kept, even if nothing is left of it, until the view of the service comes.
+        // Keep the entry, even if it is now empty, until the service's view is processed.
         services.put(ServiceName.of(key), service.without(key.instanceId()));
         return false;
     }

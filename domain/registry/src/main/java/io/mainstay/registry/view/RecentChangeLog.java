@@ -11,10 +11,11 @@ import java.util.List;
 
 /// The changes of one namespace within the delta window.
 ///
-/// An append-only array that all views share: a view remembers its start and end in it and drops
-/// superseded entries when it is first read, so a publish costs what it adds. The array is copied
-/// when it is full, without what is too old or superseded. One writer at a time (the lock of
-/// [NamespaceViewPublisher]); slots below a view's end are never written again.
+/// All views share one append-only array. A view records its start and end index, and drops
+/// superseded entries when it is first read, so the cost of a publish is proportional to what it
+/// adds. A full array is copied without its expired and superseded entries. There is one writer at
+/// a time (under the lock of [NamespaceViewPublisher]), and slots below a view's end are never
+/// overwritten.
 final class RecentChangeLog {
     private static final int INITIAL_CAPACITY = 64;
 
@@ -34,7 +35,7 @@ final class RecentChangeLog {
         log[end++] = change;
     }
 
-    /// Forgets what happened before `nowMs` minus the window; true if there was anything.
+    /// Drops the changes before `nowMs` minus the window. Returns whether there were any.
     boolean prune(long nowMs) {
         int before = start;
         while (start < end && log[start].atMs() < nowMs - windowMs) {
@@ -64,7 +65,7 @@ final class RecentChangeLog {
         end = kept.size();
     }
 
-    /// The last change of each instance, oldest first.
+    /// Returns the last change of each instance, oldest first.
     private static List<Change> latestOfEach(Change[] log, int start, int end) {
         HashSet<InstanceKey> seen = new HashSet<>();
         List<Change> latest = new ArrayList<>();

@@ -29,7 +29,8 @@ public final class RegistryViews implements AppliedChanges.Sink {
     private final long windowMs;
     private final ConcurrentHashMap<String, NamespaceViewPublisher> namespaces = new ConcurrentHashMap<>();
 
-    /// Where a namespace begins to count: above all that were dropped, so that one that comes back never goes back.
+    /// The first sequence number for a new namespace. It is above those of all dropped namespaces,
+    /// so the sequence of a recreated namespace never decreases.
     private final AtomicLong firstSequence = new AtomicLong(1);
 
     /// @param windowMs how long a change stays in [RegistryView#recent()]
@@ -64,7 +65,8 @@ public final class RegistryViews implements AppliedChanges.Sink {
 
     private void apply(
             String namespace, List<ServiceInstancesView> changed, List<AppliedChanges.Entry> changes) {
-        // Who prunes may have dropped the namespace since it was looked up; then there is another.
+        // A concurrent prune may have dropped the namespace since the lookup; retry with a new
+        // publisher.
         while (!publisherOf(namespace).apply(changed, changes)) {
             LOG.debug("Namespace {} was dropped concurrently; recreating it", namespace);
         }
@@ -75,13 +77,13 @@ public final class RegistryViews implements AppliedChanges.Sink {
         return publisher == null ? empty(namespace, firstSequence.get()) : publisher.current();
     }
 
-    /// Whether the namespace has services, or had some within the window.
+    /// Returns whether the namespace has services, or had any within the delta window.
     public boolean isUsed(String namespace) {
         NamespaceViewPublisher publisher = namespaces.get(namespace);
         return publisher != null && publisher.isUsed();
     }
 
-    /// The names of those besides `default`.
+    /// Returns the used namespaces other than `default`.
     public Set<String> usedNamespaces() {
         Set<String> used = new TreeSet<>();
         namespaces.forEach(
@@ -93,7 +95,7 @@ public final class RegistryViews implements AppliedChanges.Sink {
         return used;
     }
 
-    /// Those that have services, sorted.
+    /// Returns the namespaces that have services, sorted.
     public List<String> namespaces() {
         return namespaces.values().stream()
                 .map(NamespaceViewPublisher::current)
@@ -112,7 +114,7 @@ public final class RegistryViews implements AppliedChanges.Sink {
         return index < 0 ? Optional.empty() : Optional.of(service.instances().get(index));
     }
 
-    /// Instances are in order of their ids.
+    /// Binary search; the instances are sorted by id.
     private static int indexOf(List<RegisteredInstance> instances, String instanceId) {
         int low = 0;
         int high = instances.size() - 1;
@@ -139,7 +141,8 @@ public final class RegistryViews implements AppliedChanges.Sink {
         return subscription;
     }
 
-    /// Forgets changes older than the window, and namespaces in which there is nothing and that nobody watches.
+    /// Drops changes older than the delta window, and namespaces that are unused and have no
+    /// subscribers.
     public void prune(long nowMs) {
         namespaces.values().stream()
                 .sorted(Comparator.comparing(publisher -> publisher.current().namespace()))

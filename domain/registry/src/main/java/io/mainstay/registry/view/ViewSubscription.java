@@ -11,8 +11,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// One reader of a namespace. Whoever publishes while nobody is telling the listener tells it; changes that come meanwhile are merged
-/// into one more call with the then present view. So calls never overlap, never go back, and the last view always comes.
+/// A listener's subscription to the views of a namespace. The publishing thread calls the listener,
+/// unless another thread is already doing so. Changes that arrive during a call are merged into one
+/// more call with the latest view. Calls therefore never overlap, views never go backwards, and the
+/// latest view is always delivered.
 final class ViewSubscription implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(ViewSubscription.class);
 
@@ -21,7 +23,7 @@ final class ViewSubscription implements Subscription {
     private final Collection<ViewSubscription> subscriptions;
     private final AtomicInteger pendingRuns = new AtomicInteger();
     private volatile boolean closed;
-    // Touched by the one who raised `waiting` from 0 only.
+    // Accessed only by the thread that raised `pendingRuns` from 0.
     private long deliveredSequence = -1;
 
     ViewSubscription(

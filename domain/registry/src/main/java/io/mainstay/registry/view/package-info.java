@@ -1,4 +1,5 @@
-/// What readers see: one immutable view for each namespace, over all raft groups of the node. Start with [RegistryViews].
+/// The read side of the registry: one immutable view per namespace, across all raft groups of the
+/// node. Start with [RegistryViews].
 @NullMarked
 package io.mainstay.registry.view;
 

@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/// Histories in virtual time. Times in milliseconds.
+/// Runs eviction scenarios in virtual time. Times are in milliseconds.
 class EvictionDeciderTest {
     private static final long NANOS = 1_000_000L;
     private static final LeaseTerms SHORT = new LeaseTerms(1_000, 3_000);
@@ -71,7 +71,7 @@ class EvictionDeciderTest {
         }
     }
 
-    /// Ticks of 100 ms with the beats of those who live.
+    /// Advances time in ticks of 100 ms, with heartbeats from the live instances.
     private void run(long ms) {
         for (long end = now + ms; now < end; ) {
             now += 100;
@@ -226,7 +226,7 @@ class EvictionDeciderTest {
         probeResult = ProbeResult.REFUSED;
         keys("A").stream().skip(1).forEach(this::kill);
         run(5_000);
-        // They are proven dead and gone, and the hold ends some seconds later.
+        // They are confirmed dead and evicted; the suspension ends a few seconds later.
         assertThat(evictedAt).hasSize(9);
         assertThat(scopes.getLast().explanation()).contains("9 of 10");
     }
@@ -284,7 +284,7 @@ class EvictionDeciderTest {
         assertThat(evictedAt).hasSize(12).allSatisfy((key, at) -> assertThat(dead).contains(key));
         assertThat(everSuspended).isFalse();
         if (hosts < 5) {
-            // Where it is few of many nobody asks why.
+            // With few missing instances among many, host failure detection does not run.
             assertThat(log).anyMatch(line -> line.contains("192.0.2.0"));
         }
         run(2L * duration);
@@ -303,7 +303,7 @@ class EvictionDeciderTest {
         assertThat(everSuspended).isFalse();
     }
 
-    /// Few of many are deaths, two of five may be a switch.
+    /// Two of many hosts count as host failures, but two of five may be a switch failure.
     @ParameterizedTest
     @CsvSource({"20, 24", "5, 0"})
     void twoSimultaneousHostFailuresAreDetectedAmongManyHosts(int hosts, int evictions) {
@@ -326,7 +326,7 @@ class EvictionDeciderTest {
         assertThat(everSuspended).isTrue();
     }
 
-    /// Only who is on the node's own machine, or on one more beside it, is still heard.
+    /// Heartbeats arrive only from the node's own machine, or from one more host next to it.
     @ParameterizedTest
     @CsvSource({"4, 0", "4, 1", "20, 1", "20, 2"})
     void switchFailureInFrontOfNodeIsTreatedAsNetworkFault(int hosts, int reachable) {
@@ -341,7 +341,7 @@ class EvictionDeciderTest {
         assertThat(evictedAt).isEmpty();
     }
 
-    /// Leases of one host are short, so it is silent long before the others can be.
+    /// One host has short leases, so its instances are missing long before the others.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void switchFailureIsNotMistakenForFailureOfShortLeaseHost(long seed) {
@@ -406,7 +406,7 @@ class EvictionDeciderTest {
         assertThat(log).hasSizeLessThan(6);
     }
 
-    /// Stock clients whose beat timed out wait up to ten intervals before the next one.
+    /// After a heartbeat times out, stock clients wait up to ten intervals before the next one.
     @ParameterizedTest
     @ValueSource(longs = {300, 1_500, 3_500, 10_000})
     void serverStallCausesNoEvictions(long stallMs) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The rule on counts and times alone. Its histories are in [EvictionDeciderTest].
+/// Tests the rule with plain counts and times. [EvictionDeciderTest] has the full scenarios.
 class HostFailureDetectorTest {
 
     private static final long MISSED = 1_000;
@@ -35,7 +35,7 @@ class HostFailureDetectorTest {
         assertThat(HostFailureDetector.findDeadHosts(hosts, 0.15)).hasSize(dead);
     }
 
-    /// They may have been heard just before the network failed.
+    /// Their heartbeats may have arrived just before the network failed.
     @Test
     void hostWithOnlyEarlierHeartbeatsIsNoWitness() {
         assertThat(
@@ -44,7 +44,7 @@ class HostFailureDetectorTest {
                 .isEmpty();
     }
 
-    /// Processes that die together on a host where others go on.
+    /// Several processes die together on a host where others keep running.
     @Test
     void partialFailureOfOneHostIsDetected() {
         HostLiveness part = new HostLiveness("part", 5, MISSED, true, MISSED + 500);
@@ -52,7 +52,8 @@ class HostFailureDetectorTest {
         assertThat(HostFailureDetector.findDeadHosts(others, 0.15)).containsExactly("part");
     }
 
-    /// One process crashed earlier, alone on its host, and its lease is long: whether that has ended or not says nothing of the machine that dies now.
+    /// A process with a long lease crashed earlier, alone on its host. Whether that lease has
+    /// expired says nothing about the host that fails now.
     @ParameterizedTest
     @CsvSource({"0, dark0", "1, dark0 crashed"})
     void hostLostEarlierIsNotSuspect(int missing, String dead) {
@@ -62,7 +63,7 @@ class HostFailureDetectorTest {
         assertThat(HostFailureDetector.findDeadHosts(hosts, 0.15)).containsExactlyInAnyOrder(dead.split(" "));
     }
 
-    /// They may have lost their way to us at the same moment, whichever lease ends first.
+    /// Both hosts may have lost connectivity at the same moment, whichever lease expires first.
     @Test
     void hostThatStoppedAtSameTimeIsSuspect() {
         HostLiveness slow = new HostLiveness("slow", 0, MISSED + 900, true, MISSED - 500);

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.net.InetAddress;
 import java.util.List;
 
-/// No connection is made here: the rule only says which one would be.
+/// Opens no connections: the policy only decides which address would be probed.
 class ProbeAddressPolicyTest {
 
     private static final InetAddress LOCAL_ADDRESS = InetAddress.ofLiteral("192.0.2.10");
@@ -26,7 +26,7 @@ class ProbeAddressPolicyTest {
 
     @ParameterizedTest
     @CsvSource({
-        // claimed, from, whether it is asked
+        // declared address, source address, whether it is probed
         "192.0.2.1, 192.0.2.1, true",
         "192.0.2.1, 192.0.2.2, false",
         "192.0.2.1, '', false",

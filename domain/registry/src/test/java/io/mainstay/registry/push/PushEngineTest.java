@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/// The engine on a machine and views as they are, in virtual time.
+/// Tests the engine with a real state machine and real views, in virtual time.
 class PushEngineTest {
 
     private static final String NAMESPACE = InstanceKey.DEFAULT_NAMESPACE;
@@ -58,14 +58,15 @@ class PushEngineTest {
                 () -> woken++);
     }
 
-    /// Keeps what it is told as a client does.
+    /// Applies pushes to a local cache, as a real client does.
     private static final class Client implements PushSubscriber {
         private final TreeMap<String, RegisteredInstance> instances = new TreeMap<>();
         private final List<ServiceDelta> deltas = new ArrayList<>();
         private boolean ready = true;
         private long revision;
 
-        /// It changed its selector on this stream: it cannot tell to which of the two its revision belongs.
+        /// Whether it changed its selector on this stream. It then cannot know which selector its
+        /// revision belongs to.
         private boolean reselected;
 
         @Override
@@ -394,7 +395,7 @@ class PushEngineTest {
             engine.runOnce();
             advance(10);
             sent = engine.totals().bytes();
-            // A burst of 100 ms, and the one push that is larger than what is left.
+            // Allow for a burst of 100 ms, plus the one push that exceeds the available bytes.
             assertThat(sent).isLessThan(1_000L * (ms + 10) / 1_000 + 100 + 50 * 101 + 100);
         }
         assertThat(clients)

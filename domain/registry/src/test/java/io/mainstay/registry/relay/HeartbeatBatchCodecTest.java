@@ -76,7 +76,8 @@ class HeartbeatBatchCodecTest {
         assertThat(codec.read(codec.write(batch))).isEqualTo(batch);
     }
 
-    /// As of another release, or damaged: an exception, and no memory for what is not there.
+    /// Corrupt bytes, or those of another release, may cause an exception, but no allocation for
+    /// data that is not there.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void corruptBytesAreRejectedOrDecodeToAnotherBatch(long seed) {

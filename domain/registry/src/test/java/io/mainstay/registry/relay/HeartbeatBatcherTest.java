@@ -40,7 +40,7 @@ class HeartbeatBatcherTest {
         return Objects.requireNonNull(table.find(key));
     }
 
-    /// Services with an A are judged by node 2, others here.
+    /// Node 2 leads the services that start with A; this node leads the others.
     private List<HeartbeatBatch> batches(long nowMs) {
         return List.copyOf(
                 batcher.nextBatches(
@@ -88,7 +88,7 @@ class HeartbeatBatcherTest {
         for (int i = 0; i < all; i++) {
             batcher.onHeartbeat(slot("A", "i" + i));
         }
-        // They are long, so there are fewer of them in a word.
+        // Fewer heartbeats fit in a batch when the ids are long.
         String longId = "x".repeat(1_000);
         for (int i = 0; i < 3_000; i++) {
             batcher.onHeartbeat(slot("A", longId + i));

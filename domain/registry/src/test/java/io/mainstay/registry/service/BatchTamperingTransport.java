@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/// The link of a node that says something else of leases than it should.
+/// An RPC transport that alters outgoing heartbeat batches, to plant bugs.
 ///
-/// @param tamperer makes of a word what is sent
+/// @param tamperer maps a batch to the one that is sent
 record BatchTamperingTransport(RpcTransport delegate, UnaryOperator<HeartbeatBatch> tamperer) implements RpcTransport {
 
     @Override

@@ -3,7 +3,7 @@ package io.mainstay.registry.service;
 import io.mainstay.kernel.group.ForwardingMachine;
 import io.mainstay.kernel.group.StateMachine;
 
-/// A machine that throws once, after it has changed its state.
+/// A state machine that throws once, after it has changed its state.
 final class BreakableMachine<C, R> extends ForwardingMachine<C, R> {
 
     private volatile boolean armed;

@@ -5,7 +5,7 @@ import io.mainstay.platform.sim.ForwardingDisk;
 
 import java.io.IOException;
 
-/// A real disk that is full, or whose next sync fails, when a test says so.
+/// A real disk that a test can make report that it is full, or fail its next sync.
 final class FaultyDisk extends ForwardingDisk {
 
     volatile boolean full;

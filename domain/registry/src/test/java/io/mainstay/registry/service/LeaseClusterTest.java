@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 
-/// What the nodes of a cluster make of beats that others hear. Virtual time, in milliseconds.
+/// Tests lease expiry in a cluster whose nodes forward heartbeats to each other. Uses virtual time,
+/// in milliseconds.
 class LeaseClusterTest {
     private static final LeaseTerms SHORT = new LeaseTerms(1_000, 3_000);
     private static final LeaseTerms LONG = new LeaseTerms(5_000, 15_000);
@@ -46,7 +47,7 @@ class LeaseClusterTest {
         return Objects.requireNonNull(cluster.evictedAt.get(client.key)) - client.lastHeartbeat;
     }
 
-    /// However long the way between the nodes is.
+    /// Holds for any latency between the nodes.
     @ParameterizedTest
     @ValueSource(longs = {0, 50, 300, 1_200})
     void heartbeatsAtAnyNodeRenewLeaseAndOtherLeasesExpire(long delayMs) {
@@ -60,7 +61,7 @@ class LeaseClusterTest {
         assertThat(livedFor(victim)).isBetween(3_000L, 3_300 + 3 * delayMs);
     }
 
-    /// Clients notice it after a while, and back off.
+    /// Clients detect the failure after a delay, and back off.
     @ParameterizedTest
     @CsvSource({"3, 500", "3, 3000", "3, 7000", "1, 500", "1, 7000"})
     void clientsOfFailedNodeSurviveFailover(int failedNode, long failoverMs) {
@@ -120,7 +121,8 @@ class LeaseClusterTest {
         assertThat(cluster.evictedAt).containsOnlyKeys(victim.key);
     }
 
-    /// Its end at the old node comes late, or at once, or crosses the first words of the new one.
+    /// The session end on the old node arrives late, immediately, or concurrently with the first
+    /// batches of the new node.
     @ParameterizedTest
     @CsvSource({"2000, 0", "2000, 300", "0, 0", "0, 300", "100, 700"})
     void aClientThatMovesKeepsItsInstance(long graceMs, long delayMs) {
@@ -159,7 +161,7 @@ class LeaseClusterTest {
         assertThat(cluster.evictedAt).hasSize(SimulatedLeaseCluster.GROUPS);
     }
 
-    /// The word of the old node is slow, so that it seems the newer one.
+    /// The old node's batch is delayed, so it appears to be the newer one.
     @Test
     void delayedBatchDoesNotMoveLeaseBack() {
         cluster.link.delay(1, 3, 700);
@@ -177,7 +179,8 @@ class LeaseClusterTest {
         assertThat(cluster.evictedAt).isEmpty();
     }
 
-    /// The client has left node 1, which stood still and then reads beats that waited in its socket. Just then node 2, which hears the client, is cut off.
+    /// The client has left node 1, which stalled and then reads heartbeats buffered in its socket.
+    /// At that moment node 2, which the client now uses, is isolated.
     @ParameterizedTest
     @CsvSource({"3, 3, 300", "3, 3, -700", "2, 3, 300", "2, 3, -700", "2, 1, 300", "2, 1, -700"})
     void sessionEndAfterBufferedHeartbeatsDoesNotEvict(
@@ -226,7 +229,7 @@ class LeaseClusterTest {
         assertThat(cluster.evictedAt).containsOnlyKeys(client.key);
     }
 
-    /// Long before the next beat.
+    /// The leader learns them long before the next heartbeat.
     @Test
     void newLeaderLearnsLeaseHolders() {
         Client client = cluster.add(SimulatedLeaseCluster.serviceIn(0, 0), "s", LONG, 2);
@@ -240,7 +243,7 @@ class LeaseClusterTest {
         assertThat(cluster.evictedAt).containsOnlyKeys(client.key);
     }
 
-    /// One beat less is the end of these leases.
+    /// These leases expire if a single heartbeat is lost.
     @Test
     void lostBatchesAreResent() {
         populate(6, 6, TIGHT);
@@ -282,7 +285,8 @@ class LeaseClusterTest {
         assertThat(LeaseFaultSimulation.run(seed, word -> word)).as("seed %d", seed).isEmpty();
     }
 
-    /// Its port would be asked here, where nobody listens, and it would be taken for dead.
+    /// Otherwise the probe would go to this machine, where nothing listens, and confirm the
+    /// instance as dead.
     @Test
     void loopbackClientOfAnotherNodeIsNotTreatedAsLocal() {
         Client client = cluster.add(SimulatedLeaseCluster.serviceIn(0, 0), "i", SHORT, 2);
@@ -295,7 +299,7 @@ class LeaseClusterTest {
     void everyNodeReportsSameLeasesAndCanResumeEvictions() {
         cluster = new SimulatedLeaseCluster(3, ProtectionConfig.DEFAULT);
         ServiceName name = new ServiceName("default", SimulatedLeaseCluster.serviceIn(0, 0));
-        // Each node hears one that lives: else its machine would be taken for dead.
+        // Each node keeps one live client; otherwise its machine would be considered dead.
         for (int i = 0; i < 12; i++) {
             cluster.add(name.service(), "i" + i, SHORT, 1 + i % 3).isDead = i > 2;
         }
@@ -322,7 +326,7 @@ class LeaseClusterTest {
         assertThat(none).containsExactly(List.of());
     }
 
-    /// Each leader alone misses nine instances of fifty.
+    /// Each leader by itself sees only nine of fifty instances missing.
     @Test
     void protectionUsesClusterWideCountsAndAllNodesReportIt() {
         cluster = new SimulatedLeaseCluster(3, ProtectionConfig.DEFAULT);
@@ -353,7 +357,8 @@ class LeaseClusterTest {
         }
     }
 
-    /// All instances of a service were on the machine that dies, and who leads the service leads nothing else.
+    /// All instances of a service run on the failing machine, and the service's leader leads
+    /// nothing else.
     @Test
     void hostFailureIsDetectedWithDataFromOtherLeaders() {
         cluster = new SimulatedLeaseCluster(3, ProtectionConfig.DEFAULT);
@@ -391,7 +396,7 @@ class LeaseClusterTest {
         cluster.run(5_000);
         long before = cluster.link.bytes();
         cluster.run(10_000);
-        // Two thirds of the beats go to another node.
+        // Two thirds of the heartbeats are forwarded to another node.
         long heartbeats = 6 * 200 * 10 * 2 / 3;
         assertThat((cluster.link.bytes() - before) / heartbeats).isLessThan(20);
         assertThat(cluster.evictedAt).isEmpty();

@@ -11,7 +11,8 @@ import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Slow ways, cuts, nodes that stand still, new leaders, clients that move and clients that die, all of it at once and each within what a cluster must bear.
+/// Injects a random mix of latency, partitions, stalls, leader changes, client moves and client
+/// deaths, each within what a cluster must tolerate.
 final class LeaseFaultSimulation {
 
     private static final LeaseTerms LEASE = new LeaseTerms(1_000, 3_000);
@@ -22,7 +23,7 @@ final class LeaseFaultSimulation {
     private final SplittableRandom random;
     private final SimulatedLeaseCluster cluster;
 
-    /// What happened when, in ms, to be read where something is wrong.
+    /// The events with their times in ms, for diagnosing a failure.
     private final List<String> history = new ArrayList<>();
 
     private LeaseFaultSimulation(long seed, UnaryOperator<HeartbeatBatch> tamperer) {
@@ -30,7 +31,8 @@ final class LeaseFaultSimulation {
         cluster = new SimulatedLeaseCluster(3, ProtectionConfig.DEFAULT.withEnabled(false), tamperer);
     }
 
-    /// Who was evicted although he lives, and who is dead and was not; empty if all is well.
+    /// Runs one seed and returns the violations: live instances that were evicted, and dead ones
+    /// that were not.
     ///
     /// @param tamperer see [SimulatedLeaseCluster]
     static List<String> run(long seed, UnaryOperator<HeartbeatBatch> tamperer) {
@@ -112,7 +114,7 @@ final class LeaseFaultSimulation {
         return cluster.clients.values().stream().filter(one -> one.node == node).toList();
     }
 
-    /// With a session of its own there; the old one ends a moment later.
+    /// Moves a client to a new session on another node. The old session ends a moment later.
     private void move(Client client, int to) {
         int before = client.node;
         String old = client.session;

@@ -11,14 +11,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// [LeaseFaultSimulation] finds what it is there to find: each way in which nodes may tell each
-/// other wrong things of leases shows within a few seeds.
+/// Verifies that [LeaseFaultSimulation] detects each planted bug in heartbeat forwarding within a
+/// few seeds.
 class PlantedLeaseBugsTest {
 
     private static final int SEEDS = 20;
 
     enum Bug implements UnaryOperator<HeartbeatBatch> {
-        /// Words do not say when they were sent.
+        /// Batches do not carry their send time.
         SEND_TIME_OMITTED {
             @Override
             public HeartbeatBatch apply(HeartbeatBatch batch) {
@@ -50,7 +50,7 @@ class PlantedLeaseBugsTest {
                 return with(batch, batch.sentNanos(), heartbeats);
             }
         },
-        /// Each beat counts from the moment when its word is sent, also if that is told again.
+        /// Each heartbeat gets the send time of its batch, even when it is resent.
         HEARTBEAT_AGES_OMITTED {
             @Override
             public HeartbeatBatch apply(HeartbeatBatch batch) {

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// What clients of the registry see of a full and of a broken disk.
+/// Tests what registry clients see when the disk is full or fails.
 class RegistryDiskFaultTest {
     private static final LeaseTerms LEASE = new LeaseTerms(30_000, 90_000);
     private static final InstanceKey OLD = RegistryTestData.key("ORDER", "old");
@@ -103,7 +103,7 @@ class RegistryDiskFaultTest {
     @Test
     void fullDiskRejectsRegistrationsButAcceptsCancellations() throws Exception {
         disk.full = true;
-        // It is noticed with a write.
+        // The full disk is detected on a write.
         await().atMost(Duration.ofSeconds(60)).until(() -> register(NEW) instanceof Rejected);
         assertThat(register(RegistryTestData.key("ORDER", "newer")))
                 .isInstanceOfSatisfying(
@@ -122,7 +122,8 @@ class RegistryDiskFaultTest {
         disk.failsToSync = true;
         assertThat(register(NEW)).isInstanceOf(ChangeOutcome.Unknown.class);
         disk.failsToSync = false;
-        // Trying again proves nothing: the kernel may have dropped what it could not write.
+        // A retry proves nothing, because the OS may have dropped the pages that it could not
+        // write.
         for (InstanceKey key : java.util.List.of(NEW, OLD)) {
             assertThat(register(key))
                     .isInstanceOfSatisfying(

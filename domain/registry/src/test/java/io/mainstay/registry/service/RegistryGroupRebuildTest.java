@@ -36,7 +36,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// The registry while one of its raft groups is rebuilt: lists stay as they are, beats are taken, leases begin anew.
+/// Tests the registry while one of its raft groups is rebuilt: views stay unchanged, heartbeats are
+/// accepted, and leases restart.
 class RegistryGroupRebuildTest {
     private static final int DATA_GROUPS = 3;
     private static final LeaseTerms LEASE = new LeaseTerms(30_000, 90_000);
@@ -140,7 +141,7 @@ class RegistryGroupRebuildTest {
             assertThat(register(RegistryTestData.key("S0", "later")).get(60, TimeUnit.SECONDS))
                     .isInstanceOf(ChangeOutcome.Rejected.class);
             assertThat(registry.view("default").services()).isEqualTo(before);
-            // So long that without a new lease they would soon end.
+            // Advance the clock so far that the leases would soon expire unless restarted.
             clock.shiftNanos = TimeUnit.SECONDS.toNanos(80);
             await().atMost(LONG)
                     .until(
@@ -154,7 +155,7 @@ class RegistryGroupRebuildTest {
                                         == RaftGroup.Role.LEADER;
                             });
             assertThat(groups.group(broken).status().rebuilds()).isEqualTo(1);
-            // What was unknown had happened.
+            // The change with the unknown outcome was applied.
             await().atMost(LONG).until(() -> registry.instance(late).isPresent());
             assertThat(seen).allMatch(view -> view.services().size() == 6);
             assertThat(seen).allMatch(view -> view.service("S0").instances().size() >= 10);
@@ -181,7 +182,7 @@ class RegistryGroupRebuildTest {
         await().atMost(LONG).until(() -> RegistryTestData.leases(registry, "S0").size() == 11);
         assertThat(RegistryTestData.leases(registry, "S0").values())
                 .allSatisfy(lease -> assertThat(lease.remainingMs()).isGreaterThan(60_000));
-        // Nobody gave the others one.
+        // The leases of the other groups were not restarted.
         assertThat(keys)
                 .filteredOn(key -> groupOf(key.service()) != broken)
                 .isNotEmpty()
@@ -194,7 +195,7 @@ class RegistryGroupRebuildTest {
                                         .isLessThanOrEqualTo(10_000));
     }
 
-    /// The real clock, some time ahead.
+    /// The real clock plus an offset.
     private static final class ShiftedClock implements Clock {
         volatile long shiftNanos;
 

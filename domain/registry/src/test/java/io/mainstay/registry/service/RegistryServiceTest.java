@@ -45,7 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The registry on real raft groups and a real disk.
+/// Tests the registry on real raft groups and a real disk.
 class RegistryServiceTest {
     private static final int DATA_GROUPS = 3;
     private static final LeaseTerms LONG = new LeaseTerms(30_000, 90_000);
@@ -174,7 +174,7 @@ class RegistryServiceTest {
                 assertThat(registry.view("default").services()).isEqualTo(before);
                 assertThat(seen).isNotEmpty().allMatch(view -> view.services().size() == 20);
             }
-            // Leadership is told on the apply thread.
+            // Leadership changes are reported on the apply thread.
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> RegistryTestData.leases(registry, "S0").size() == 25);
             assertThat(RegistryTestData.leases(registry, "S0"))
@@ -236,7 +236,7 @@ class RegistryServiceTest {
 
     @Test
     void sessionWithoutGracePeriodEndsWithItsConnection() throws Exception {
-        // Nobody ticks these sessions.
+        // This session manager is never ticked.
         RegistrySessionManager sessions =
                 new RegistrySessionManager(registry, registry::evict, RealPlatform.at(directory).clock(), 10);
         RegistrySessionConnection connection = () -> {};
@@ -250,7 +250,7 @@ class RegistryServiceTest {
         assertThat(sessions.count()).isZero();
     }
 
-    /// Two nodes as the registry sees them: neither knows the sessions of the other.
+    /// Two session managers act as two nodes: neither knows the other's sessions.
     @Test
     void endedSessionEvictsOnlyInstancesItStillHolds() throws Exception {
         var clock = RealPlatform.at(directory).clock();
@@ -271,7 +271,7 @@ class RegistryServiceTest {
         left.onDisconnected(before);
         await().atMost(Duration.ofSeconds(60)).until(() -> registry.instance(forgotten).isEmpty());
         assertThat(registry.instance(moved)).isPresent();
-        // Evictions of one group are carried out in their order.
+        // The evictions of one raft group are applied in order.
         assertThat(awaitOutcome(done -> registry.cancel(moved, done))).isInstanceOf(Done.class);
     }
 

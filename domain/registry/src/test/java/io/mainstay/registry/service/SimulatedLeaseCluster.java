@@ -33,8 +33,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/// The leases of a cluster in virtual time, with their real talk: each node has every registration, hears its own clients, and judges the raft groups that it
-/// leads. The log is one for all and is applied everywhere at once. Times in milliseconds.
+/// Simulates the leases of a cluster in virtual time, with the real heartbeat exchange. Each node
+/// has every registration, receives its own clients' heartbeats, and decides on evictions for the
+/// raft groups that it leads. One shared log is applied on all nodes at once. Times are in
+/// milliseconds.
 final class SimulatedLeaseCluster {
     static final int GROUPS = 6;
     private static final long STEP_MS = 100;
@@ -43,7 +45,7 @@ final class SimulatedLeaseCluster {
     final InProcessNodes link;
     final TreeMap<InstanceKey, Client> clients = new TreeMap<>();
 
-    /// When each was evicted.
+    /// The eviction time of each instance.
     final TreeMap<InstanceKey, Long> evictedAt = new TreeMap<>();
 
     private final Map<Integer, Integer> leaders = new HashMap<>();
@@ -64,7 +66,7 @@ final class SimulatedLeaseCluster {
         long lastHeartbeat;
         boolean isDead;
 
-        /// Of its machine.
+        /// The address of the client's machine.
         String address = "127.0.0.1";
 
         Client(InstanceKey key, int intervalMs) {
@@ -73,7 +75,7 @@ final class SimulatedLeaseCluster {
         }
     }
 
-    /// Of one node: another origin than that of others, and some 50 millionths faster or slower.
+    /// One node's clock, with its own origin and a drift of about 50 ppm.
     private record DriftingClock(SimClock time, int node) implements Clock {
         @Override
         public long wallMs() {
@@ -125,12 +127,13 @@ final class SimulatedLeaseCluster {
         }
     }
 
-    /// Raft groups are led by the nodes in turn.
+    /// Assigns the leaders of the raft groups round-robin.
     SimulatedLeaseCluster(int size, ProtectionConfig config) {
         this(size, config, word -> word);
     }
 
-    /// @param tamperer what a node says in the place of a word; as it is, unless a bug is planted
+    /// @param tamperer maps each batch to the one that is sent; the identity, unless a bug is
+    ///     planted
     SimulatedLeaseCluster(int size, ProtectionConfig config, UnaryOperator<HeartbeatBatch> tamperer) {
         this.tamperer = tamperer;
         link = new InProcessNodes(clock, size);
@@ -146,7 +149,7 @@ final class SimulatedLeaseCluster {
         return Math.floorMod(name.service().hashCode(), GROUPS);
     }
 
-    /// A service whose raft group is `group`.
+    /// Returns the name of a service whose raft group is `group`.
     static String serviceIn(int group, int number) {
         for (int i = 0; ; i++) {
             String name = "S" + number + "-" + i;
@@ -164,7 +167,7 @@ final class SimulatedLeaseCluster {
         return node(id).leases;
     }
 
-    /// Where a client is, as that node knows it.
+    /// Returns a client's address as that node sees it.
     String addressAt(int id, Client client) {
         return Objects.requireNonNull(node(id).table.find(client.key)).address();
     }
@@ -204,13 +207,13 @@ final class SimulatedLeaseCluster {
         }
     }
 
-    /// Its raft groups get other leaders, and its clients look for other nodes.
+    /// Kills a node. Its raft groups get new leaders, and its clients fail over to other nodes.
     void kill(int id, int successor) {
         dead.add(id);
         isolate(id, successor);
     }
 
-    /// It reaches no other node until the link is healed, and its raft groups get another leader.
+    /// Isolates a node until the link is healed. Its raft groups get a new leader.
     void isolate(int id, int successor) {
         for (int other : nodes.keySet()) {
             link.partition(id, other);
@@ -249,7 +252,8 @@ final class SimulatedLeaseCluster {
         }
     }
 
-    /// A node reads a beat of a session, which may have waited in its socket; false if there is no lease.
+    /// Makes a node read a session's heartbeat, which may have been buffered in its socket. Returns
+    /// false if there is no lease.
     boolean receiveHeartbeat(int at, Client client, String session) {
         Node node = node(at);
         LeaseSlot slot = node.table.find(client.key);
@@ -286,7 +290,7 @@ final class SimulatedLeaseCluster {
         }
     }
 
-    /// Evicted although they live.
+    /// Returns the live instances that were evicted.
     List<InstanceKey> wronglyEvicted() {
         List<InstanceKey> wronged = new ArrayList<>();
         for (InstanceKey key : evictedAt.keySet()) {

@@ -39,7 +39,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Generated histories against a map, through the codec, with snapshots on the way; the view says the same as the state.
+/// Compares the state machine with a plain map on random command sequences, through the codec and
+/// with snapshots in between. The view must match the state.
 class RegistryMachineTest {
     private static final LeaseTerms LEASE = new LeaseTerms(1_000, 3_000);
     private static final ServiceInstanceStatus[] STATUSES = ServiceInstanceStatus.values();

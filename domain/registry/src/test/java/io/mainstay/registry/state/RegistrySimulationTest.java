@@ -26,7 +26,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// The registry's machine on three voters under every fault: members agree after each command, snapshots included.
+/// Runs the registry's state machine on three voters under every fault. The replicas must agree
+/// after each command, including their snapshots.
 class RegistrySimulationTest {
 
     @Test

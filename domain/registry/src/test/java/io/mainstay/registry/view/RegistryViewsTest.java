@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What is kept of a namespace, and until when.
+/// Tests how long the view of a namespace is retained.
 class RegistryViewsTest {
 
     private static final long WINDOW_MS = 1_000;

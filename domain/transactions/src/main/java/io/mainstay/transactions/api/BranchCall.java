@@ -2,15 +2,15 @@ package io.mainstay.transactions.api;
 
 import java.util.SortedMap;
 
-/// A call that the log has asked for.
+/// A call to a branch, requested by the state machine.
 ///
-/// @param number of the transaction in its raft group
-/// @param branch the branch's id; `00` for [BranchOperation#CHECK]
-/// @param payload of the branch; of [BranchOperation#CHECK] for a workflow: what its program noted
-///     at the beginning
-/// @param leg which leg of the transaction it is, for the answer
-/// @param attempt from 1 on
-/// @param requestMs longest time that it may take
+/// @param number the transaction's number in its raft group
+/// @param branch the branch id; `00` for [BranchOperation#CHECK]
+/// @param payload the branch's payload; for a workflow's [BranchOperation#CHECK], the data that the
+///     workflow was started with
+/// @param leg the number of the transaction's leg, which identifies the call in its result
+/// @param attempt starts at 1
+/// @param requestMs the call's timeout
 public record BranchCall(
         String gid,
         long number,

@@ -3,12 +3,15 @@ package io.mainstay.transactions.api;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Calls branches of one kind of address. Implemented by whoever speaks their protocol. Thread-safe.
+/// Calls the branches of one address scheme. Implemented by the head for that protocol.
+/// Thread-safe.
 public interface BranchCaller {
 
-    /// Why a branch with that address cannot be called from here, a sentence; empty: it can. Quick, and looks at the text only.
+    /// Returns an error message if this node cannot call the address, otherwise empty. Checks only
+    /// the syntax, so it is fast.
     Optional<String> validateTarget(String target);
 
-    /// Returns at once. `done` is called once, on any thread, within the call's time and little more.
+    /// Starts the call without blocking. `done` is called once, on any thread, at the latest
+    /// shortly after the call's timeout.
     void call(BranchCall call, Consumer<CallResult> done);
 }

@@ -1,13 +1,16 @@
 package io.mainstay.transactions.api;
 
-/// One of the two ways of a branch, forward or back: whom to call, and how that went. Immutable.
+/// One direction of a branch, forward or backward: the address to call and the state of that call.
+/// Immutable.
 ///
-/// @param target an address that a [BranchCaller] understands; empty: there is nothing to do
-/// @param attempts calls so far; the last one is known by this number
-/// @param backoffMs between the last two tries, before jitter
-/// @param firstAttemptMs when it was called first or by an operator's word, Unix time; 0: not yet
-/// @param atMs of [State#PAUSED]: when it is called again. Of what is done: when that was
-/// @param problem why the last call did not do it, for people; empty: nothing
+/// @param target an address that a [BranchCaller] supports; empty if there is nothing to call
+/// @param attempts the number of calls so far, which also identifies the latest call
+/// @param backoffMs the delay between the last two attempts, before jitter
+/// @param firstAttemptMs Unix time of the first attempt, or of the last retry by an operator; 0 if
+///     there was none
+/// @param atMs in [State#PAUSED], the time of the next attempt; once finished, the time of
+///     completion
+/// @param problem the error message of the last call; empty if there is none
 public record BranchLeg(
         String target,
         State state,
@@ -17,20 +20,20 @@ public record BranchLeg(
         long atMs,
         String problem) {
 
-    /// Numbers are on disk and are never used again.
+    /// The numbers are persisted and must never be reused.
     public enum State {
-        /// Nobody was called.
+        /// Not called yet.
         WAITING(1),
-        /// A call is under way, or was when its node failed.
+        /// A call is in flight, or was when the calling node failed.
         CALLED(2),
-        /// The last call had no result; there will be another one.
+        /// The last call had no result, and a retry is scheduled.
         PAUSED(3),
         SUCCEEDED(4),
-        /// It said that it cannot be done: only actions of a saga may.
+        /// The branch reported a failure. Only the actions of a saga may fail.
         FAILED(5),
-        /// An operator said that it need not be done.
+        /// An operator skipped the call.
         SKIPPED(6),
-        /// No result for so long that only an operator tries again.
+        /// Automatic retries are exhausted; only an operator can retry.
         PARKED(7);
 
         private final int number;
@@ -54,17 +57,17 @@ public record BranchLeg(
         return state == State.SUCCEEDED || state == State.SKIPPED;
     }
 
-    /// Whether it may be called now, as far as it is concerned.
+    /// Whether the leg may be called now, ignoring its dependencies on other legs.
     public boolean isDue(long nowMs) {
         return state == State.WAITING || state == State.PAUSED && atMs <= nowMs;
     }
 
-    /// Waits for somebody: for time to pass, or for an operator.
+    /// Whether the leg is waiting for its backoff to expire, or for an operator.
     public boolean isAwaitingRetry() {
         return state == State.PAUSED || state == State.PARKED;
     }
 
-    /// Whether its last call had no result, also while the next one is under way.
+    /// Whether the last call had no result. Stays true while the retry is in flight.
     public boolean hadNoResult() {
         return isAwaitingRetry() || state == State.CALLED && !problem.isEmpty();
     }
@@ -88,14 +91,14 @@ public record BranchLeg(
         return new BranchLeg(target, State.PARKED, attempts, backoffMs, firstAttemptMs, nowMs, reason);
     }
 
-    /// With nothing left to do, or nothing that can be done.
+    /// Returns this leg in a final state.
     ///
     /// @param finalState `SUCCEEDED`, `FAILED` or `SKIPPED`
     public BranchLeg ended(State finalState, long nowMs, String reason) {
         return new BranchLeg(target, finalState, attempts, backoffMs, firstAttemptMs, nowMs, reason);
     }
 
-    /// To be called at once, with the whole time for automatic tries in front of it.
+    /// Returns this leg due immediately, with the period for automatic retries restarted.
     public BranchLeg retriedNow(long nowMs) {
         return new BranchLeg(target, State.PAUSED, attempts, 0, nowMs, nowMs, problem);
     }

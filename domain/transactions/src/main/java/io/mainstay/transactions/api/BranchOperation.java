@@ -1,6 +1,6 @@
 package io.mainstay.transactions.api;
 
-/// What a branch is asked to do.
+/// The operation that a call requests from a branch.
 public enum BranchOperation {
     ACTION,
     COMPENSATE,
@@ -8,6 +8,7 @@ public enum BranchOperation {
     CANCEL,
     COMMIT,
     ROLLBACK,
-    /// The sender of a message is asked whether its local transaction was committed; the program of a workflow is asked to go on.
+    /// Checks with a message's sender whether its local transaction was committed, or resumes a
+    /// workflow.
     CHECK
 }

@@ -1,21 +1,22 @@
 package io.mainstay.transactions.api;
 
-/// What a branch answered.
+/// The result of a call to a branch.
 ///
-/// @param problem for people, at most [TransactionLimits#MAX_PROBLEM_LENGTH] characters; empty:
-///     none
+/// @param problem an error message of at most [TransactionLimits#MAX_PROBLEM_LENGTH] characters;
+///     empty if there is none
 public record CallResult(Kind kind, String problem) {
 
     public static final CallResult SUCCESS = new CallResult(Kind.SUCCESS, "");
 
-    /// Numbers are on disk and are never used again.
+    /// The numbers are persisted and must never be reused.
     public enum Kind {
         SUCCESS(1),
-        /// It cannot be done, and was not.
+        /// The branch cannot perform the operation, and has not performed it.
         FAILURE(2),
-        /// It is being done: ask again.
+        /// The operation is in progress; retry later.
         ONGOING(3),
-        /// Nobody knows: not reached, no answer in time, or an answer without a meaning.
+        /// The result is unknown: the branch was unreachable, timed out, or sent an unrecognized
+        /// response.
         UNKNOWN(4);
 
         private final int number;

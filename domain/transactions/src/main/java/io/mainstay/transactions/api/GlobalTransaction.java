@@ -4,16 +4,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A global transaction at one moment. Immutable.
+/// The state of a global transaction at one point in time. Immutable.
 ///
-/// @param number its own in its raft group, in the order of creation
-/// @param check of a message: the question to its sender; of a workflow: that to its program
-/// @param reason why it is undone, for people; empty: it is not. Of a workflow that has succeeded:
-///     its result, as its program wrote it
-/// @param auditEntries what operators did to it, the first ones first
-/// @param createdMs Unix time of its raft group, as the other times
-/// @param changedMs when it ended, if it has
-/// @param dueMs when something is due; [Long#MAX_VALUE]: nothing is
+/// @param number unique in its raft group, assigned in order of creation
+/// @param check for a message, the check call to its sender; for a workflow, the call that resumes
+///     it
+/// @param reason why it is rolled back, or empty; for a successful workflow, the result that the
+///     application reported
+/// @param auditEntries the operator actions on it, oldest first
+/// @param createdMs Unix time on the raft group's clock, like the other timestamps
+/// @param changedMs the time of the last change, which is the end time once it has ended
+/// @param dueMs the time of the next timeout, retry or delayed call; [Long#MAX_VALUE] if there is
+///     none
 public record GlobalTransaction(
         String gid,
         long number,
@@ -38,19 +40,19 @@ public record GlobalTransaction(
         auditEntries = List.copyOf(auditEntries);
     }
 
-    /// What an operator did.
+    /// A record of one operator action.
     ///
-    /// @param action `retry`, `compensate`, `skip 01`, `stop`
+    /// @param action such as `retry`, `compensate`, `skip 01` or `stop`
     public record AuditEntry(long atMs, String user, String action, String reason) {}
 
-    /// The same with other branches.
+    /// Returns a copy with the given branches.
     public GlobalTransaction withBranches(List<TransactionBranch> newBranches) {
         return new GlobalTransaction(
                 gid, number, mode, status, policy, check, note, user, newBranches, reason, auditEntries,
                 createdMs, changedMs, dueMs);
     }
 
-    /// Returns this transaction with other terms.
+    /// Returns a copy with the given policy.
     public GlobalTransaction withPolicy(TransactionPolicy newPolicy) {
         return new GlobalTransaction(
                 gid, number, mode, status, newPolicy, check, note, user, branches, reason, auditEntries,
@@ -94,7 +96,7 @@ public record GlobalTransaction(
         return Optional.empty();
     }
 
-    /// What it takes in memory, about.
+    /// Returns the approximate heap size.
     public long estimatedBytes() {
         long bytes = 500L + note.length();
         for (TransactionBranch branch : branches) {
@@ -103,7 +105,8 @@ public record GlobalTransaction(
         return bytes;
     }
 
-    /// What its status is about: the question to its sender, or one way of each branch.
+    /// Returns the legs that the current status works on: the check call, or one direction of each
+    /// branch.
     private Stream<BranchLeg> activeLegs() {
         return switch (status) {
             case PREPARED -> Stream.of(check);
@@ -113,22 +116,23 @@ public record GlobalTransaction(
         };
     }
 
-    /// Whether only an operator goes on: a call had no result for too long.
+    /// Whether it needs an operator, because automatic retries of a call are exhausted.
     public boolean isParked() {
         return activeLegs().anyMatch(leg -> leg.state() == BranchLeg.State.PARKED);
     }
 
-    /// Whether it waits, for time or an operator, since a call had no result.
+    /// Whether it is waiting for a backoff or an operator after a call without a result.
     public boolean isAwaitingRetry() {
         return activeLegs().anyMatch(BranchLeg::isAwaitingRetry);
     }
 
-    /// Whether a call had no result; there will be another one or it is under way, unless it is parked.
+    /// Whether a call had no result. Unless the transaction is parked, a retry is scheduled or in
+    /// flight.
     public boolean isStalled() {
         return activeLegs().anyMatch(BranchLeg::hadNoResult);
     }
 
-    /// What the first call without a result complained about; empty: nothing.
+    /// Returns the error message of the first call without a result; empty if there is none.
     public String problem() {
         return activeLegs().filter(BranchLeg::hadNoResult).map(BranchLeg::problem).findFirst().orElse("");
     }

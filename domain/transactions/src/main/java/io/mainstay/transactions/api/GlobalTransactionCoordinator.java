@@ -8,23 +8,26 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Global transactions: begun by clients, decided in the log, carried out by calls to their branches.
+/// Coordinates global transactions: clients begin them, the raft log records the decision, and
+/// calls to the branches execute it.
 ///
-/// Whatever is asked twice happens once: a gid names one transaction. `done` is called once, on any thread, when the change is durable. Thread-safe; nothing blocks.
+/// Requests are idempotent, because a gid identifies one transaction. `done` is called once, on any
+/// thread, when the change is durable. Thread-safe and non-blocking.
 public interface GlobalTransactionCoordinator {
 
-    /// A name that no other transaction has.
+    /// Returns a unique global transaction id (gid).
     String newGid();
 
-    /// The best of some names that nobody has: transactions that begin here at about the same time
-    /// go to the log together, which takes less than one by one.
+    /// Picks a gid from unique candidates, so that transactions that begin on this node at about
+    /// the same time share a raft group. Their log writes can then be batched.
     ///
-    /// @param candidates a new one each time
+    /// @param candidates returns a new gid on each call
     String newGid(Supplier<String> candidates);
 
-    /// As above, and quicker, of names that are `prefix` and one of [#GID_CANDIDATES] numbers.
+    /// A faster variant for gids that consist of `prefix` and one of [#GID_CANDIDATES] consecutive
+    /// numbers.
     ///
-    /// @param first of these numbers, not negative
+    /// @param first the lowest of these numbers; not negative
     default String newGid(String prefix, long first) {
         return prefix + first;
     }
@@ -40,47 +43,52 @@ public interface GlobalTransactionCoordinator {
     /// [TransactionMode#STATE_MACHINE] are rejected.
     boolean isFinalized();
 
-    /// The calling thread works in turns, as event loops do: what it asks to change is written with
-    /// the end of a turn, by itself if no other node waits for this one, and then it may wait for
-    /// the disk some hundred microseconds. That costs much less than to wake others for each
-    /// change.
+    /// Declares that the calling thread is an event loop, and batches its changes until the end of
+    /// each iteration.
     ///
-    /// @param endOfIteration runs a task on the calling thread, after its present turn
+    /// If no other node is waiting for this one, the calling thread writes the batch itself and may
+    /// block on the disk for a few hundred microseconds. That is much cheaper than waking other
+    /// threads for each change.
+    ///
+    /// @param endOfIteration runs a task on the calling thread after its current iteration
     void enableEventLoopBatching(Executor endOfIteration);
 
-    /// What a transaction has that says nothing else.
+    /// Returns the policy for transactions that do not specify their own.
     TransactionPolicy defaultPolicy();
 
-    /// Takes care of addresses that begin with `scheme://`.
+    /// Registers the caller for addresses that begin with `scheme://`.
     void registerCaller(String scheme, BranchCaller caller);
 
-    /// As [#prepare], for a gid that [#newGid] has just given: nobody has to look whether it is there already.
+    /// Like [#prepare], but skips the lookup of an existing transaction. Only for a gid fresh from
+    /// [#newGid].
     void prepareNew(TransactionDraft draft, Consumer<TransactionOutcome> done);
 
-    /// Notes a transaction whose owner has not decided yet.
+    /// Creates a transaction that its owner will submit or abort later.
     void prepare(TransactionDraft draft, Consumer<TransactionOutcome> done);
 
-    /// Decides that it happens. A saga or message that is not there is made; what is not there otherwise is [TransactionOutcome.NotFound].
+    /// Decides to commit. Creates a saga or message that does not exist yet; for other modes a
+    /// missing transaction is [TransactionOutcome.NotFound].
     default void submit(TransactionDraft draft, Consumer<TransactionOutcome> done) {
         submit(draft, SubmitOptions.NONE, done);
     }
 
-    /// Submits, and gives a prepared transaction the options that the draft sets.
+    /// Submits, and applies the options that the draft sets to a prepared transaction.
     void submit(TransactionDraft draft, SubmitOptions options, Consumer<TransactionOutcome> done);
 
-    /// Decides that it does not happen.
+    /// Decides to roll back.
     ///
-    /// @param reason for people, may be empty
+    /// @param reason human-readable; may be empty
     void abort(String gid, String reason, Consumer<TransactionOutcome> done);
 
-    /// Ends a workflow as its program says.
+    /// Ends a workflow with the result that its application reports.
     ///
-    /// @param succeeded otherwise its program has undone what it did
-    /// @param result what came of it, or why it failed; at most
+    /// @param succeeded `false` if the application has rolled back its steps
+    /// @param result the result or the failure reason; at most
     ///     [TransactionLimits#MAX_RESULT_LENGTH] characters
     void finish(String gid, boolean succeeded, String result, Consumer<TransactionOutcome> done);
 
-    /// Adds a branch to a prepared transaction; one of that id is not added again. A workflow gets a step that was taken: its forward way has ended.
+    /// Adds a branch to a prepared transaction, unless one with that id exists. For a workflow, the
+    /// branch is an executed step whose forward leg has already ended.
     void register(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done);
 
     /// Adds a branch whose id was generated for this call. Unlike [#register] it is not
@@ -100,40 +108,43 @@ public interface GlobalTransactionCoordinator {
     /// Reads a transaction linearizably, unlike [#find].
     void read(String gid, Consumer<TransactionOutcome> done);
 
-    /// An operator's word.
+    /// Executes an operator's request.
     void operate(String gid, OperatorRequest request, Consumer<TransactionOutcome> done);
 
     Optional<GlobalTransaction> find(String gid);
 
-    /// The newest first.
+    /// Lists transactions, newest first.
     ///
-    /// @param before only what was created before that Unix time in milliseconds, or is named so much later in the order of gids; see [Position]
+    /// @param before the cursor: returns only transactions created earlier, or in the same
+    ///     millisecond with a greater gid; see [Position]
     List<GlobalTransaction> list(Predicate<GlobalTransaction> filter, Position before, int limit);
 
     Stats stats();
 
-    /// Compares what a service says that it has done with the log, as this node has it.
+    /// Compares a service's report with this node's view of the log.
     ///
-    /// @param done told where they do not agree, of which the first are also kept for [#discrepancies]; on any thread
+    /// @param done receives the discrepancies, on any thread; the first ones are also stored for
+    ///     [#discrepancies]
     void reconcile(ReconciliationReport report, Consumer<List<TransactionDiscrepancy>> done);
 
-    /// What the last report of each service left open, at whichever node: the first 50 of each.
+    /// Returns the first 50 discrepancies from the latest report of each service, whichever node
+    /// received it.
     List<TransactionDiscrepancy> discrepancies();
 
-    /// Transactions that begin at set times.
+    /// Returns the scheduler for transactions that begin at set times.
     JobScheduler jobs();
 
-    /// Where messages to a topic go.
+    /// Returns the topics of transactional messages.
     MessageTopics topics();
 
-    /// Calls `done` when the transaction has ended or is held up by a call without a result, at the
-    /// latest after `limit`, with what it is then; empty if it is not there.
+    /// Calls `done` with the transaction's state once it has ended or is waiting to retry a call,
+    /// or when the timeout expires. The value is empty if the transaction does not exist.
     void await(String gid, Duration timeout, Consumer<Optional<GlobalTransaction>> done);
 
-    /// A place in the list of all transactions, which is in the order of creation, then of gids.
+    /// A cursor in the list of all transactions, which is ordered by creation time and then by gid.
     record Position(long createdMs, String gid) {
 
-        /// In front of all.
+        /// The position before the first transaction.
         public static final Position START = new Position(Long.MAX_VALUE, "");
 
         public boolean isBefore(GlobalTransaction other) {
@@ -142,23 +153,22 @@ public interface GlobalTransactionCoordinator {
         }
     }
 
-    /// What an operator may do.
+    /// An operator's manual intervention in a transaction.
     ///
-    /// @param action see [OperatorAction]
-    /// @param branch of [OperatorAction#SKIP]: the branch's id, otherwise empty
-    /// @param user who does it
-    /// @param reason why, for those who look later
+    /// @param branch the branch id for [OperatorAction#SKIP], otherwise empty
+    /// @param user the operator
+    /// @param reason recorded for auditing
     record OperatorRequest(OperatorAction action, String branch, String user, String reason) {}
 
-    /// Numbers are on disk and are never used again.
+    /// The numbers are persisted and must never be reused.
     enum OperatorAction {
-        /// Calls at once what waits for another try.
+        /// Immediately retries the calls that are waiting for a retry.
         RETRY(1),
-        /// Undoes what is not decided yet, or a saga that is under way.
+        /// Rolls back an undecided transaction or a running saga.
         COMPENSATE(2),
-        /// Takes a call that has no result for done.
+        /// Treats a call without a result as completed.
         SKIP(3),
-        /// Ends it as failed, whatever its branches are.
+        /// Marks the transaction as failed, regardless of the state of its branches.
         STOP(4);
 
         private final int number;
@@ -172,14 +182,12 @@ public interface GlobalTransactionCoordinator {
         }
     }
 
-    /// @param open prepared, submitted or aborting
-    /// @param stalled of those: a call had no result
-    /// @param parked of those: only an operator goes on
-    /// @param oldestMs age of the oldest open one
-    /// @param retained ended and not forgotten
-    /// @param succeeded since the process started, as the others below
-    /// @param callsWithResult answered by branches
-    /// @param callsWithoutResult calls without a result
+    /// @param open transactions that are prepared, submitted or aborting
+    /// @param stalled open transactions with a call that had no result
+    /// @param parked stalled transactions that need an operator
+    /// @param oldestMs the age of the oldest open transaction
+    /// @param retained transactions that have ended and are not purged yet
+    /// @param succeeded counted since the process started, like the following counters
     record Stats(
             long open,
             long stalled,

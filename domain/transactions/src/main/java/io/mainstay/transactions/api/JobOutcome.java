@@ -1,19 +1,18 @@
 package io.mainstay.transactions.api;
 
-/// What became of a change.
+/// The outcome of a change to a scheduled job.
 public sealed interface JobOutcome {
 
-    /// Durable, and visible on this node.
+    /// The change is durable, and visible on this node.
     record Done() implements JobOutcome {}
 
     record NotFound() implements JobOutcome {}
 
-    /// It did not happen.
+    /// The change was not applied.
     ///
-    /// @param retryable whether the same wish may succeed later
-    /// @param message for people
+    /// @param retryable whether the same request may succeed later
     record Rejected(boolean retryable, String message) implements JobOutcome {}
 
-    /// It may have happened; the same again does no harm.
+    /// The change may have been applied. A retry is safe.
     record Unknown(String message) implements JobOutcome {}
 }

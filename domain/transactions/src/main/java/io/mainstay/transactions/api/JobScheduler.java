@@ -3,17 +3,23 @@ package io.mainstay.transactions.api;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Jobs. Each time one is due it becomes a transaction with one branch, whose name follows from job and time: so it is called once however often nodes fail, and again until it
-/// answers. `done` is called once, on any thread. Thread-safe; nothing blocks.
+/// Manages scheduled jobs.
+///
+/// Each run becomes a transaction with one branch, whose gid is derived from the job and the due
+/// time. So node failures never start a run twice, and the call is retried until the service
+/// responds.
+///
+/// `done` is called once, on any thread. Thread-safe and non-blocking.
 public interface JobScheduler {
 
     int MAX_JOBS = 10_000;
     int MAX_PAYLOAD_CHARS = 64 << 10;
 
-    /// By name.
+    /// Returns all jobs, sorted by name.
     List<ScheduledJob> all();
 
-    /// Makes a job, or replaces the one of that name. `nextMs` and what follows it are found here.
+    /// Creates a job, or replaces the one with the same name. The scheduler sets `nextMs`, `lastMs`
+    /// and `lastGid`.
     void put(ScheduledJob job, Consumer<JobOutcome> done);
 
     void remove(String name, Consumer<JobOutcome> done);

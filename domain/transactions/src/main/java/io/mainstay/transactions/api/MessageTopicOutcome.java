@@ -1,20 +1,19 @@
 package io.mainstay.transactions.api;
 
-/// What became of a change of a topic.
+/// The outcome of a change to a message topic.
 public sealed interface MessageTopicOutcome {
 
-    /// Durable. Messages that are made from now on go by it, at whichever node.
+    /// The change is durable, and applies to messages created from now on at any node.
     record Done() implements MessageTopicOutcome {}
 
-    /// There is no such topic, or it has no such subscriber.
+    /// The topic or the subscriber does not exist.
     record NotFound() implements MessageTopicOutcome {}
 
-    /// It did not happen.
+    /// The change was not applied.
     ///
-    /// @param retryable whether the same wish may succeed later
-    /// @param message for people
+    /// @param retryable whether the same request may succeed later
     record Rejected(boolean retryable, String message) implements MessageTopicOutcome {}
 
-    /// It may have happened; the same again does no harm.
+    /// The change may have been applied. A retry is safe.
     record Unknown(String message) implements MessageTopicOutcome {}
 }

@@ -2,22 +2,22 @@ package io.mainstay.transactions.api;
 
 import java.util.List;
 
-/// What a service says that it has done in a while, by the rows of its barrier. Times are spans, so
-/// that clocks need not agree.
+/// A service's report of the calls that it executed in a time window, taken from its barrier table.
+/// Times are durations, so clocks need not be synchronized.
 ///
-/// @param service as addresses of its branches begin: `lb://stock`
-/// @param windowMs how long the while was
-/// @param ageMs how long ago it ended
-/// @param rows each call that did something
+/// @param service the prefix of its branch addresses, such as `lb://stock`
+/// @param windowMs the length of the window
+/// @param ageMs the time since the window ended
+/// @param rows one for each call that had an effect
 public record ReconciliationReport(String service, long windowMs, long ageMs, List<Row> rows) {
 
-    /// Of one report.
+    /// The limit per report.
     public static final int MAX_ROWS = 20_000;
 
     public ReconciliationReport {
         rows = List.copyOf(rows);
     }
 
-    /// @param op what the branch was asked to do: `try`, `action`, `confirm`, `compensate`
+    /// @param op the requested operation: `try`, `action`, `confirm` or `compensate`
     public record Row(String gid, String branch, String op) {}
 }

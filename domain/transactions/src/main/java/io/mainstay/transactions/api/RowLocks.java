@@ -3,39 +3,44 @@ package io.mainstay.transactions.api;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Rows that a global transaction has changed and may still undo: nobody else changes them meanwhile. They lie in the raft group of their database, so that
-/// transactions of all raft groups meet there. Thread-safe; nothing blocks.
+/// Global locks on database rows that a transaction has changed and may still roll back.
+///
+/// The locks of a database are stored in one raft group, so they exclude the transactions of all
+/// raft groups. Thread-safe and non-blocking.
 public interface RowLocks {
 
-    /// Takes all rows for the transaction, or none. Those that it has already stay its own.
+    /// Locks all rows for the transaction, or none. The transaction keeps the locks that it already
+    /// holds.
     ///
-    /// @param database names it, as its clients do
-    /// @param rows as `table:key`
+    /// @param database the name that its clients use
+    /// @param rows each as `table:key`
     void acquire(String database, String gid, List<String> rows, Consumer<LockOutcome> done);
 
-    /// Frees rows of the transaction. What is not freed by its owner is freed when the transaction is decided or gone.
+    /// Releases locks of the transaction. Locks that the owner does not release are released once
+    /// the transaction is decided or no longer exists.
     ///
-    /// @param rows empty: all that it has in the database
+    /// @param rows if empty, all of its locks in the database
     void release(String database, String gid, List<String> rows);
 
-    /// Whether no other transaction than `gid` has one of the rows. Sees everything that was granted before the question, on whichever node.
+    /// Checks that no transaction other than `gid` has locked any of the rows. The check is
+    /// linearizable: it sees all locks granted earlier on any node.
     ///
-    /// @param done also told `false` if nobody knows
+    /// @param done also receives `false` if the check fails
     void checkLockable(String database, String gid, List<String> rows, Consumer<Boolean> done);
 
-    /// How many rows are held on this node.
+    /// Returns the number of locked rows on this node.
     long lockedRowCount();
 
-    /// What became of a wish for rows.
+    /// The outcome of a lock request.
     sealed interface LockOutcome {
 
-        /// @param newlyLocked those that the transaction did not have before
+        /// @param newlyLocked the rows that the transaction had not locked before
         record Granted(List<String> newlyLocked) implements LockOutcome {}
 
-        /// Another transaction has one of them.
+        /// Another transaction has locked one of the rows.
         record Locked(String row, String gid) implements LockOutcome {}
 
-        /// Nobody knows, or not now: trying again is safe.
+        /// The outcome is unknown, or the request cannot be served now. A retry is safe.
         record Unavailable(String message) implements LockOutcome {}
     }
 }

@@ -1,15 +1,16 @@
 package io.mainstay.transactions.api;
 
-/// A call to a service that is made at certain times, once each in the whole cluster. Immutable.
+/// A scheduled call to a service, made once per due time in the whole cluster. Immutable.
 ///
-/// @param schedule when: five fields as cron has them, or one time such as `2026-12-24T18:00:00Z`
-/// @param zone whose clock the fields mean, as `Europe/Berlin`
-/// @param target an address that a branch of a transaction can have
-/// @param payload what is sent, JSON
-/// @param user who made it, empty: somebody who need not say it
-/// @param nextMs when it is due, Unix time; [#NEVER]: no more
-/// @param lastMs when it was due last; 0: never yet
-/// @param lastGid the transaction that made that call, or tries to
+/// @param schedule a cron expression with five fields, or a single timestamp such as
+///     `2026-12-24T18:00:00Z`
+/// @param zone the time zone of the cron expression, such as `Europe/Berlin`
+/// @param target any address that is valid for a transaction branch
+/// @param payload the JSON to send
+/// @param user the user who created the job; empty if anonymous
+/// @param nextMs the next due time, in Unix time; [#NEVER] if there is none
+/// @param lastMs the last due time; 0 if it has never run
+/// @param lastGid the transaction that made the last call, or is still attempting it
 public record ScheduledJob(
         String name,
         String schedule,

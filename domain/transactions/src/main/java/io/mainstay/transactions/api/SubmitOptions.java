@@ -1,7 +1,7 @@
 package io.mainstay.transactions.api;
 
-/// The options that a submit sets explicitly, where [TransactionPolicy] cannot tell them from a
-/// default.
+/// The options that a submit sets explicitly, where [TransactionPolicy] cannot distinguish them
+/// from a default.
 ///
 /// dtm's clients send their options again with the submit, and an application may have changed them
 /// since the prepare. Headers and a delay count as set when they are not empty.
@@ -9,7 +9,7 @@ public record SubmitOptions(boolean hasRequestTimeout, boolean hasRetryInterval)
 
     public static final SubmitOptions NONE = new SubmitOptions(false, false);
 
-    /// Returns whether a submit with these terms could change a prepared transaction.
+    /// Returns whether a submit with this policy could change a prepared transaction.
     public boolean setsAnyOf(TransactionPolicy submitted) {
         return hasRequestTimeout
                 || hasRetryInterval
@@ -17,8 +17,8 @@ public record SubmitOptions(boolean hasRequestTimeout, boolean hasRetryInterval)
                 || !submitted.headers().isEmpty();
     }
 
-    /// Returns the terms of a prepared transaction after its submit. A delay of the prepare stays;
-    /// one that comes only with the submit counts from the submit.
+    /// Returns the policy of a prepared transaction after its submit. A delay set by the prepare is
+    /// kept; one set only by the submit counts from the submit.
     ///
     /// @param ageMs the time since the prepare
     public TransactionPolicy merge(TransactionPolicy prepared, TransactionPolicy submitted, long ageMs) {

@@ -1,7 +1,7 @@
 package io.mainstay.transactions.api;
 
-/// The log of transactions and a service do not agree.
+/// A mismatch between the transaction log and a service's own records.
 ///
-/// @param service as it named itself
-/// @param description a sentence for people
+/// @param service the name that the service gave in its report
+/// @param description a human-readable explanation
 public record TransactionDiscrepancy(String service, String gid, String branch, String description) {}

@@ -2,14 +2,15 @@ package io.mainstay.transactions.api;
 
 import java.util.List;
 
-/// What is asked for: a global transaction that may or may not be there already.
+/// A global transaction as a client requests it. The transaction may exist already.
 ///
-/// @param gid names it; whoever sends it again means the same transaction
-/// @param checkTarget of a message: where its sender is asked whether it is to be sent; empty:
-///     nowhere. Of a workflow: where its program is asked to go on
-/// @param note the client's own data about it
-/// @param user who asks, empty: somebody who need not say it
-/// @param branches all of them, or none if they are registered one by one
+/// @param gid the global transaction id; a repeated request with the same gid refers to the same
+///     transaction
+/// @param checkTarget for a message, the address at which the sender confirms that it should be
+///     sent, or empty; for a workflow, the address that resumes it
+/// @param note the client's custom data
+/// @param user the requesting user; empty if anonymous
+/// @param branches all branches, or none if they are registered one by one
 public record TransactionDraft(
         String gid,
         TransactionMode mode,

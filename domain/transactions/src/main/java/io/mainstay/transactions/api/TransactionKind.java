@@ -1,6 +1,6 @@
 package io.mainstay.transactions.api;
 
-/// The name that users know a transaction's mode by. Not stored.
+/// A transaction's mode as shown to users. Not stored.
 ///
 /// Seata's AT, TCC and XA transactions all follow the rules of [TransactionMode#XA]. They differ in
 /// the type of their branches, which is part of each address: `seata://TCC/application/resource`.

@@ -1,6 +1,6 @@
 package io.mainstay.transactions.api;
 
-/// What is taken. Lengths are characters.
+/// Limits on transaction requests. Lengths are in characters.
 public final class TransactionLimits {
 
     public static final int MAX_GID_LENGTH = 128;
@@ -9,30 +9,30 @@ public final class TransactionLimits {
 
     public static final int MAX_TARGET_LENGTH = 2_048;
 
-    /// Of one transaction.
+    /// The limit per transaction.
     public static final int MAX_BRANCHES = 200;
 
-    /// Branches of one transaction that grows by [GlobalTransactionCoordinator#addBranch].
+    /// The limit for a transaction that grows by [GlobalTransactionCoordinator#addBranch].
     public static final int MAX_ADDED_BRANCHES = 10_000;
 
-    /// Of one transaction with all its payloads, in UTF-8: an entry of the log has room for it.
+    /// The UTF-8 size of one transaction with all its payloads, chosen to fit into a log entry.
     public static final int MAX_BYTES = 1_000_000;
 
-    /// What is kept of an error.
+    /// Longer error messages are truncated.
     public static final int MAX_PROBLEM_LENGTH = 300;
 
-    /// Of a workflow's result, and of what its program says of a failure.
+    /// Applies to a workflow's result and to its failure reason.
     public static final int MAX_RESULT_LENGTH = 4_096;
 
-    /// What operators did to one transaction, of which the latest are kept.
+    /// The limit on operator actions recorded per transaction; the latest are kept.
     public static final int MAX_AUDIT_ENTRIES = 20;
 
-    /// Longest of all times.
+    /// The upper bound of every timeout, backoff and delay.
     public static final long MAX_DURATION_MS = 365L * 86_400_000;
 
     private TransactionLimits() {}
 
-    /// Whether it may name a transaction: 1 to 128 printable characters without spaces.
+    /// Whether the string has 1 to 128 printable characters and no spaces.
     public static boolean isValidGid(String gid) {
         return isValidName(gid, MAX_GID_LENGTH);
     }

@@ -1,16 +1,21 @@
 package io.mainstay.transactions.api;
 
-/// How a global transaction comes to its end. Numbers are on disk and are never used again.
+/// The protocol that a global transaction follows. The numbers are persisted and must never be
+/// reused.
 public enum TransactionMode {
-    /// Actions, each with a compensation that is called if a later one fails.
+    /// A series of actions, each with a compensation that is called if a later action fails.
     SAGA(1),
-    /// Branches that have reserved something: all are confirmed or all are cancelled.
+    /// Try-confirm-cancel: each branch reserves its resources, then all are confirmed or all are
+    /// cancelled.
     TCC(2),
-    /// Branches that a database has prepared: all are committed or all are rolled back.
+    /// Two-phase commit: a database prepares each branch, then all are committed or all are rolled
+    /// back.
     XA(3),
-    /// Actions that follow a local transaction of their sender, and only if that was committed.
+    /// A transactional message: actions that run only if the sender's local transaction was
+    /// committed.
     MESSAGE(4),
-    /// Steps that a client's program takes by itself: the log remembers what came of each, and has the program go on where it fell silent.
+    /// Steps that the application executes itself. The log records each step's result, and the
+    /// application is called to resume if it stops reporting.
     WORKFLOW(5),
     /// A saga that a client's state machine executes, as in Seata. The first branch is the state
     /// machine engine: a commit resumes the saga and a rollback compensates it. The direction can
@@ -27,12 +32,13 @@ public enum TransactionMode {
         return number;
     }
 
-    /// Whether its branches come one by one while it is prepared, rather than all with it.
+    /// Whether branches are registered one by one while the transaction is prepared, instead of at
+    /// its creation.
     public boolean hasRegisteredBranches() {
         return this == TCC || this == XA || this == WORKFLOW || this == STATE_MACHINE;
     }
 
-    /// What is called to complete a branch.
+    /// Returns the operation that completes a branch.
     public BranchOperation forward() {
         return switch (this) {
             case SAGA, MESSAGE, WORKFLOW -> BranchOperation.ACTION;
@@ -41,7 +47,8 @@ public enum TransactionMode {
         };
     }
 
-    /// What is called to undo a branch. A message is never undone, and a workflow by its program only.
+    /// Returns the operation that rolls back a branch. A message is never rolled back, and a
+    /// workflow only by its application.
     public BranchOperation backward() {
         return switch (this) {
             case SAGA, MESSAGE, WORKFLOW -> BranchOperation.COMPENSATE;

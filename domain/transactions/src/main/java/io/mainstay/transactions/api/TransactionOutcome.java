@@ -1,34 +1,34 @@
 package io.mainstay.transactions.api;
 
-/// What became of a change.
+/// The outcome of a change to a global transaction.
 public sealed interface TransactionOutcome {
 
-    /// Durable, applied, and visible in every view of this node from now on. Also the answer to a change that had happened already.
+    /// The change is durable, applied, and visible in every view of this node. Also returned for a
+    /// duplicate of an earlier change.
     record Done(GlobalTransaction transaction) implements TransactionOutcome {}
 
-    /// There is no such transaction, or it ended so long ago that it was forgotten.
+    /// The transaction does not exist, or has ended and been purged.
     record NotFound() implements TransactionOutcome {}
 
-    /// The transaction is in a state that does not allow it. It did not happen, and will not by
-    /// trying again.
-    ///
-    /// @param message a sentence
+    /// The transaction's state does not allow the change. It was not applied, and a retry will not
+    /// help.
     record Conflict(GlobalTransaction transaction, String message) implements TransactionOutcome {}
 
-    /// Certainly did not happen.
+    /// The change was definitely not applied.
     ///
-    /// @param message a sentence that says what was refused, and what is allowed
+    /// @param message says what was rejected and what is allowed
     record Rejected(Reason reason, String message) implements TransactionOutcome {}
 
-    /// May or may not have happened. Every change may be tried again: it is idempotent.
+    /// The change may or may not have been applied. Every change is idempotent, so a retry is safe.
     record Unknown(String message) implements TransactionOutcome {}
 
     enum Reason {
-        /// The request itself cannot be taken.
+        /// The request is invalid.
         INVALID,
-        /// Too many transactions are under way.
+        /// Too many transactions are open.
         LIMIT,
-        /// Try again: overloaded, no leader, disk full, stopping.
+        /// A retry may succeed: the node is overloaded or stopping, the disk is full, or there is
+        /// no leader.
         UNAVAILABLE
     }
 }

@@ -4,18 +4,18 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// How patient a global transaction is. Times are milliseconds.
+/// The timeouts, retry settings and headers of a global transaction. Times are in milliseconds.
 ///
-/// @param timeoutMs since its creation: a prepared transaction is aborted then (a message: its
-///     sender is asked; a workflow: its program is asked to go on, so long after the last word of
-///     it), a saga that has not succeeded is undone; 0: never
-/// @param requestMs longest time of one call
-/// @param retryMs pause after the first call without a result; each further one takes twice as long
-/// @param maxRetryMs no pause is longer
-/// @param parkAfterMs automatic tries of a call end after so long
-/// @param retryLimit tries after the first one of a saga's action; without a result the saga is
-///     undone then; 0: no such limit
-/// @param delayMs a message is sent so long after its creation at the earliest
+/// @param timeoutMs counted from creation; 0 for none. On expiry, a prepared transaction is
+///     aborted, a message's sender gets a check call, and an unfinished saga is rolled back. A
+///     workflow is resumed, and its timeout counts from its last report
+/// @param requestMs the timeout of one call
+/// @param retryMs the backoff after the first call without a result; doubles with each retry
+/// @param maxRetryMs the maximum backoff
+/// @param parkAfterMs the time after which automatic retries of a call stop
+/// @param retryLimit the maximum retries of a saga's action before the saga is rolled back; 0 for
+///     no limit
+/// @param delayMs the minimum time from a message's creation to its delivery
 /// @param headers sent with each call
 public record TransactionPolicy(
         long timeoutMs,
@@ -27,7 +27,8 @@ public record TransactionPolicy(
         long delayMs,
         SortedMap<String, String> headers) {
 
-    /// Of most transactions, which are kept by the ten thousand.
+    /// Shared to save memory: most transactions have no headers, and tens of thousands are
+    /// retained.
     private static final SortedMap<String, String> NO_HEADERS =
             Collections.unmodifiableSortedMap(new TreeMap<>());
 
@@ -41,7 +42,7 @@ public record TransactionPolicy(
                         : Collections.unmodifiableSortedMap(new TreeMap<>(headers));
     }
 
-    /// For a saga, which ends by itself.
+    /// Returns a copy without a timeout, for a saga, which needs no decision by its owner.
     public TransactionPolicy withoutTimeout() {
         return new TransactionPolicy(
                 0, requestMs, retryMs, maxRetryMs, parkAfterMs, retryLimit, delayMs, headers);

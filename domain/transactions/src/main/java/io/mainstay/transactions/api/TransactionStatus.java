@@ -1,19 +1,21 @@
 package io.mainstay.transactions.api;
 
-/// Where a global transaction is. Numbers are on disk and are never used again.
+/// The lifecycle status of a global transaction. The numbers are persisted and must never be
+/// reused.
 ///
 /// ```
 /// PREPARED ──► SUBMITTED ──► SUCCEEDED
 ///     │            │ a saga whose action fails
 ///     └────────────┴──► ABORTING ──► FAILED
 /// ```
-/// A message that is not to be sent goes from `PREPARED` to `FAILED` at once: nobody was called yet. A workflow goes from `PREPARED` to its end, as its program says.
+/// An aborted message goes directly from `PREPARED` to `FAILED`, because no branch was called yet.
+/// A workflow goes directly from `PREPARED` to the final status that its application reports.
 public enum TransactionStatus {
-    /// Its owner still decides.
+    /// Its owner has not decided to commit or abort yet.
     PREPARED(1),
-    /// Decided: its branches are being completed.
+    /// Decided to commit: the branches are being completed.
     SUBMITTED(2),
-    /// Decided: its branches are being undone.
+    /// Decided to abort: the branches are being rolled back.
     ABORTING(3),
     SUCCEEDED(4),
     FAILED(5);
@@ -28,7 +30,7 @@ public enum TransactionStatus {
         return number;
     }
 
-    /// Whether nothing changes any more.
+    /// Whether the status can no longer change.
     public boolean isFinal() {
         return this == SUCCEEDED || this == FAILED;
     }

@@ -1,4 +1,4 @@
-/// Transactions across services, as heads and other domains see them. Start with
+/// The API of distributed transactions, for heads and other domains. Start with
 /// [GlobalTransactionCoordinator].
 @NullMarked
 package io.mainstay.transactions.api;

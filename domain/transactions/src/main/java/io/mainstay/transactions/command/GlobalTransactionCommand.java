@@ -7,21 +7,22 @@ import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 
-/// One change of the transactions of a raft group.
+/// A change to the global transactions of one raft group.
 public sealed interface GlobalTransactionCommand {
 
-    /// Makes a transaction whose owner decides later.
+    /// Creates a transaction that its owner will submit or abort later.
     record Prepare(TransactionDraft draft) implements GlobalTransactionCommand {}
 
-    /// Decides that it happens, and makes it if it is not there and needs no preparation.
+    /// Decides to commit. Creates the transaction if it does not exist and its mode needs no
+    /// prepare.
     record Submit(TransactionDraft draft) implements GlobalTransactionCommand {}
 
-    /// Like [Submit], and a prepared transaction takes the options that the draft sets.
+    /// Like [Submit], and applies the options that the draft sets to a prepared transaction.
     record SubmitWithOptions(TransactionDraft draft, SubmitOptions options) implements GlobalTransactionCommand {}
 
     record Abort(String gid, String reason) implements GlobalTransactionCommand {}
 
-    /// What the program of a workflow says of its end.
+    /// Ends a workflow with the result that its application reports.
     record Finish(String gid, boolean succeeded, String result) implements GlobalTransactionCommand {}
 
     record Register(String gid, TransactionBranch branch) implements GlobalTransactionCommand {}
@@ -35,21 +36,21 @@ public sealed interface GlobalTransactionCommand {
     /// Sets the direction or the result of a saga that has an engine.
     record ReportSaga(String gid, TransactionStatus status, String reason) implements GlobalTransactionCommand {}
 
-    /// What a branch answered to a call that the log had asked for.
+    /// Records the result of a branch call that the state machine requested.
     ///
-    /// @param number the transaction's
-    /// @param leg of [io.mainstay.transactions.api.BranchCall]
+    /// @param number the transaction's number
+    /// @param leg copied from the [io.mainstay.transactions.api.BranchCall]
     record RecordResult(long number, int leg, int attempt, CallResult result)
             implements GlobalTransactionCommand {}
 
-    /// Time has passed: what is due happens.
+    /// Executes the timeouts, retries and delayed calls that are due.
     record FireTimers() implements GlobalTransactionCommand {}
 
     record Operate(String gid, OperatorRequest request) implements GlobalTransactionCommand {}
 
-    /// Forgets transactions that have ended, the first ones first.
+    /// Purges transactions that have ended, oldest first.
     ///
-    /// @param maxRetained so many are kept at most
-    /// @param beforeMs what ended before is not kept at all
+    /// @param maxRetained the maximum number to retain
+    /// @param beforeMs all transactions that ended before this time are purged
     record Purge(int maxRetained, long beforeMs) implements GlobalTransactionCommand {}
 }

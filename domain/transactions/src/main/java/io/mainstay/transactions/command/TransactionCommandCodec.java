@@ -25,13 +25,13 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
 
 import java.nio.ByteBuffer;
 
-/// The bytes of commands: a number for the kind, then its fields in the order of the record.
+/// Encodes a command as a type number, followed by its fields in the order of the record.
 public final class TransactionCommandCodec {
 
-    /// The [FormatLevel] at which these forms appeared.
+    /// The [FormatLevel] that introduced these commands.
     private static final int LEVEL = FormatLevel.CLUSTERS;
 
-    /// The same of those about workflows.
+    /// The [FormatLevel] that introduced the workflow commands.
     private static final int WORKFLOW_LEVEL = FormatLevel.TOOLS;
 
     private static final int PREPARE = 1;
@@ -50,7 +50,7 @@ public final class TransactionCommandCodec {
 
     private TransactionCommandCodec() {}
 
-    /// The [FormatLevel] that a member must know to read the command.
+    /// Returns the [FormatLevel] that a node must support to read the command.
     public static int level(GlobalTransactionCommand command) {
         return switch (command) {
             case AddBranch _, UpdateBranch _, ReportSaga _, SubmitWithOptions _ -> FormatLevel.V0_3;

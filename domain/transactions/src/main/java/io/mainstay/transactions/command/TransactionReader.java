@@ -15,14 +15,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 
-/// Reads what [TransactionWriter] wrote.
+/// Decodes the values that [TransactionWriter] encodes.
 public final class TransactionReader extends FieldReader {
 
     public TransactionReader(ByteBuffer buffer) {
         super(buffer);
     }
 
-    /// One of an enum's values, by its number on disk.
+    /// Reads an enum constant by its persisted number.
     public <E extends Enum<E>> E enumValue(Class<E> type, ToIntFunction<E> numberOf) {
         long number = number();
         for (E value : type.getEnumConstants()) {

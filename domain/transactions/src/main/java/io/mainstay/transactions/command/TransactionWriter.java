@@ -8,7 +8,7 @@ import io.mainstay.transactions.api.TransactionPolicy;
 
 import java.util.List;
 
-/// Writes the domain's values for [TransactionReader].
+/// Encodes this domain's values for commands and snapshots. [TransactionReader] decodes them.
 public final class TransactionWriter extends FieldWriter {
 
     public TransactionWriter(int expectedBytes) {

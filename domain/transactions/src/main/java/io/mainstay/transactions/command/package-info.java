@@ -1,4 +1,5 @@
-/// What goes to the log. Start with [GlobalTransactionCommand].
+/// The commands of the transaction state machine, and their encoding. Start with
+/// [GlobalTransactionCommand].
 @NullMarked
 package io.mainstay.transactions.command;
 

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// Who calls branches of which kind of address. Thread-safe.
+/// Maps address schemes to their [BranchCaller]. Thread-safe.
 final class BranchCallerRegistry {
 
     private final Map<String, BranchCaller> byScheme = new ConcurrentHashMap<>();
@@ -33,7 +33,8 @@ final class BranchCallerRegistry {
         return colon < 0 ? null : byScheme.get(target.substring(0, colon));
     }
 
-    /// Why nobody can be called there, a sentence; empty: somebody can. An empty address is good: there is nothing to call.
+    /// Returns an error message if the address cannot be called, otherwise empty. An empty address
+    /// is valid: there is nothing to call.
     Optional<String> validateTarget(String target) {
         if (target.isEmpty()) {
             return Optional.empty();

@@ -9,7 +9,8 @@ import io.mainstay.transactions.finding.state.DiscrepancyMachine;
 
 import java.util.List;
 
-/// What services' reports have brought to light: open until the service's next report, which no longer has it if it was mended. Thread-safe.
+/// Stores the discrepancies found in services' reports. A discrepancy stays until a later report of
+/// the service no longer shows it. Thread-safe.
 final class DiscrepancyStore {
 
     private final DiscrepancyMachine machine = new DiscrepancyMachine();
@@ -24,8 +25,9 @@ final class DiscrepancyStore {
         table.start(groups);
     }
 
-    /// @param found all of the service; the first of them are kept
-    /// @param done runs when the log has it, or cannot take it: the next report says it again
+    /// @param found all discrepancies of the service; only the first ones are stored
+    /// @param done runs when the change is in the log or has failed; after a failure, the next
+    ///     report stores it
     void replace(String service, List<TransactionDiscrepancy> found, Runnable done) {
         List<TransactionDiscrepancy> stored =
                 found.subList(0, Math.min(DiscrepancyMachine.MAX_PER_SERVICE, found.size()));
@@ -41,7 +43,7 @@ final class DiscrepancyStore {
         }
     }
 
-    /// What the last reports of all services left open.
+    /// Returns the discrepancies from the latest report of every service.
     List<TransactionDiscrepancy> all() {
         return machine.all().stream().flatMap(each -> each.discrepancies().stream()).toList();
     }

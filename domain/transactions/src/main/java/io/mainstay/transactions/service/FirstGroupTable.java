@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// A machine of little state in the first raft group with queues, and the way there. Thread-safe.
+/// Hosts a small state machine in the first data raft group, and proposes its commands.
+/// Thread-safe.
 ///
-/// @param <R> what becomes of a command
+/// @param <R> the outcome of a command
 final class FirstGroupTable<R> {
 
     private static final int GROUP = GroupKind.QUEUES.id(1);
@@ -32,9 +33,9 @@ final class FirstGroupTable<R> {
     private final Function<String, R> unknown;
     private volatile @Nullable Proposer<R> proposer;
 
-    /// @param level of its commands
-    /// @param rejected what a command becomes that did not happen, and may later
-    /// @param unknown what one becomes that may have happened
+    /// @param level the format level of its commands
+    /// @param rejected creates the outcome of a command that was not applied, but may be retried
+    /// @param unknown creates the outcome of a command that may have been applied
     FirstGroupTable(
             StateMachine<?, R> machine,
             int level,
@@ -74,7 +75,8 @@ final class FirstGroupTable<R> {
         }
     }
 
-    /// @param freesSpace it takes something away, so it is taken when the disk is full
+    /// @param freesSpace whether the command removes data, so that it is accepted even when the
+    ///     disk is full
     void submit(ByteBuffer command, boolean freesSpace, Consumer<R> done) {
         Proposer<R> current = proposer;
         if (current == null) {
@@ -84,7 +86,7 @@ final class FirstGroupTable<R> {
         }
     }
 
-    /// Calls `ready` when the machine shows everything that was acknowledged before, on whichever node.
+    /// Calls `ready` once the state machine reflects every write acknowledged earlier on any node.
     void read(Runnable ready, Consumer<String> failed) {
         Proposer<R> current = proposer;
         if (current == null) {

@@ -2,7 +2,8 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.platform.Secrets;
 
-/// Names of transactions: nine letters for the time, in whose order they sort, and enough chance that no two are equal.
+/// Generates global transaction ids: nine characters of timestamp, so that they sort by time, and a
+/// random suffix that makes them unique.
 final class GidGenerator {
 
     private static final int RANDOM_BYTES = 12;

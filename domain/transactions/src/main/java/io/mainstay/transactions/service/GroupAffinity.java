@@ -8,14 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// The raft group of transactions that begin here now and whose names are made here: what goes to
-/// the log of one group together takes less than what goes to many. Those that are led here have
-/// their turn, so that none gets much more than others. Thread-safe, but for [#rotate].
+/// Picks generated gids that map to one preferred raft group, because writes that are batched into
+/// one log cost less than writes to many.
+///
+/// The preference rotates among the groups that this node leads, to balance their load.
+/// Thread-safe, except for [#rotate].
 final class GroupAffinity {
 
     private static final int NO_GROUP = -1;
 
-    /// Names that are tried to find one for a certain raft group, of which there are eight as a rule.
+    /// The number of gids tried to hit the preferred raft group. There are usually eight groups.
     private static final int MAX_ATTEMPTS = 64;
 
     private static final byte[] NO_NAMESPACE = new byte[0];
@@ -24,13 +26,13 @@ final class GroupAffinity {
     private final Map<Integer, TransactionGroup> groups;
     private volatile int group = NO_GROUP;
 
-    /// @param groups by their ids, in that order; more may come
+    /// @param groups sorted by id; more may be added later
     GroupAffinity(Supplier<SlotMap> slots, Map<Integer, TransactionGroup> groups) {
         this.slots = slots;
         this.groups = groups;
     }
 
-    /// Goes on to the next one. Every 100 ms.
+    /// Moves the preference to the next group. Called every 100 ms.
     void rotate() {
         int last = group;
         List<Integer> led =
@@ -45,9 +47,9 @@ final class GroupAffinity {
                         .orElse(led.isEmpty() ? NO_GROUP : led.getFirst());
     }
 
-    /// The first name that belongs there, or any.
+    /// Returns the first candidate that maps to the preferred group, or else an arbitrary one.
     ///
-    /// @param candidates a new one each time
+    /// @param candidates returns a new gid on each call
     String pickGid(Supplier<String> candidates) {
         SlotMap map = slots.get();
         int preferred = group;
@@ -60,7 +62,8 @@ final class GroupAffinity {
         return gid;
     }
 
-    /// The same of `prefix` and a number from `first` on; its digits are counted up where they are.
+    /// Picks among gids made of `prefix` and a number from `first` upward. Increments the digits in
+    /// place.
     String pickGid(String prefix, long first) {
         return pickGid(slots.get(), group, prefix, first);
     }

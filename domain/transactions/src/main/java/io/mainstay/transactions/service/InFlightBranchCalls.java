@@ -22,10 +22,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// The calls of one raft group, while this node leads it: makes what the log asks for and brings the answers there.
+/// Makes the branch calls of one raft group while this node is its leader, and proposes their
+/// results to the log.
 ///
-/// Invariant: while this node leads, each call that the log has asked for and that has no answer there is under way here, or its answer is on its way. So none is
-/// forgotten, and none is made twice by one leader. Thread-safe.
+/// Invariant: on the leader, each requested call without a result in the log is either in flight,
+/// or its result is being proposed. So no call is lost, and one leader never makes a call twice.
+/// Thread-safe.
 public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(InFlightBranchCalls.class);
@@ -37,14 +39,14 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     private final LongAdder withResult = new LongAdder();
     private final LongAdder withoutResult = new LongAdder();
 
-    // All below is guarded by this object.
+    // The following fields are guarded by this object.
     private final Set<Key> inFlight = new HashSet<>();
     private List<RecordResult> resultsToRetry = new ArrayList<>();
     private boolean isLeader;
     private @Nullable TransactionMachine machine;
 
-    /// @param caller makes a call; returns at once
-    /// @param proposer takes a command
+    /// @param caller starts a call without blocking
+    /// @param proposer proposes a command to the log
     public InFlightBranchCalls(
             BiConsumer<BranchCall, Consumer<CallResult>> caller,
             BiConsumer<GlobalTransactionCommand, Consumer<TransactionOutcome>> proposer) {
@@ -52,17 +54,17 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
         this.proposer = proposer;
     }
 
-    /// The machine that asks for them. Before the raft group runs.
+    /// Sets the state machine that requests the calls. Call before the raft group starts.
     public synchronized void attach(TransactionMachine newMachine) {
         machine = newMachine;
     }
 
-    /// Answers that had a result.
+    /// Returns the number of calls that had a result.
     long withResultCount() {
         return withResult.sum();
     }
 
-    /// Calls without a result.
+    /// Returns the number of calls that had no result.
     long withoutResultCount() {
         return withoutResult.sum();
     }
@@ -77,8 +79,8 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
         if (isNeeded) {
             dispatch(call);
         } else if (inFlight.add(key(call))) {
-            // Whoever called it is gone with the answer, and nobody needs it but to know that it is
-            // over.
+            // The response was lost with the previous leader. Only the fact that the call has ended
+            // still matters.
             proposeResult(
                     resultCommand(
                             call,
@@ -92,7 +94,7 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
         isLeader = false;
     }
 
-    /// Takes what the log asks for. Apply thread.
+    /// Starts a call that the state machine has requested. Apply thread.
     public synchronized void dispatch(BranchCall call) {
         if (inFlight.add(key(call))) {
             try {
@@ -126,7 +128,8 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
         proposer.accept(command, outcome -> onProposalOutcome(command, outcome));
     }
 
-    /// An answer that is not in the log, or may not be, is told again: the second time it means nothing.
+    /// Queues the result for a retry unless it is known to be in the log. The state machine ignores
+    /// duplicates.
     private synchronized void onProposalOutcome(RecordResult command, TransactionOutcome outcome) {
         boolean isRecorded =
                 switch (outcome) {
@@ -143,7 +146,7 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
         }
     }
 
-    /// Every 100 ms or so.
+    /// Proposes the queued results again. Called about every 100 ms.
     public void tick() {
         List<RecordResult> batch;
         synchronized (this) {

@@ -16,7 +16,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 
-/// When a job is due: fields of cron, or one time.
+/// The schedule of a job: a cron expression or a single timestamp.
 final class JobSchedule {
 
     private final @Nullable Instant once;
@@ -29,7 +29,8 @@ final class JobSchedule {
         this.zone = zone;
     }
 
-    /// @throws IllegalArgumentException with a sentence for people
+    /// @throws IllegalArgumentException with a message for the user, if the schedule or zone is
+    ///     invalid
     static JobSchedule parse(String text, String zone) {
         ZoneId zoneId;
         try {
@@ -59,7 +60,8 @@ final class JobSchedule {
         }
     }
 
-    /// The first time after `afterMs`, Unix time; [ScheduledJob#NEVER] if there is none.
+    /// Returns the first due time after `afterMs`, in Unix time; [ScheduledJob#NEVER] if there is
+    /// none.
     long next(long afterMs) {
         if (once != null) {
             return once.toEpochMilli() > afterMs ? once.toEpochMilli() : ScheduledJob.NEVER;

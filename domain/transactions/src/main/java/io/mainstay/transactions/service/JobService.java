@@ -29,8 +29,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// [JobScheduler] over the machine that keeps them. Whoever leads its raft group submits what is
-/// due as transactions, and then tells the log.
+/// Implements [JobScheduler] on top of [ScheduledJobMachine]. The leader of its raft group submits
+/// each due job as a transaction, and then records the run in the log.
 final class JobService implements JobScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobService.class);
@@ -146,7 +146,7 @@ final class JobService implements JobScheduler {
                 List.of(call));
     }
 
-    /// Each second.
+    /// Starts the jobs that are due. Called every second.
     void tick() {
         RaftGroup current = group;
         if (current == null
@@ -162,7 +162,8 @@ final class JobService implements JobScheduler {
         }
     }
 
-    /// Submitted twice it is the same transaction. Times that passed while no node was there count as one.
+    /// Starts one run. The gid is deterministic, so a repeated submit is harmless. All runs missed
+    /// during an outage collapse into one.
     private void fire(ScheduledJob job, long nowMs) {
         String gid = "job-%s-%d".formatted(job.name(), job.nextMs());
         transactions.submit(

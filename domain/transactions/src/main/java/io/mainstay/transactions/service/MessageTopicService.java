@@ -27,7 +27,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// [MessageTopics] over the machine that keeps them. It also makes the branches of a message to a topic: one for each subscriber.
+/// Implements [MessageTopics] on top of [MessageTopicMachine]. Also expands a message to a topic
+/// into one branch per subscriber.
 final class MessageTopicService implements MessageTopics {
 
     private static final String PREFIX = SCHEME + "://";
@@ -113,7 +114,8 @@ final class MessageTopicService implements MessageTopics {
                 && draft.branches().stream().anyMatch(MessageTopicService::isTopic);
     }
 
-    /// Gives the draft on with the subscribers' addresses in place of each topic, or says why there are none.
+    /// Replaces each topic in the draft with its subscribers' addresses, or rejects the draft if
+    /// that fails.
     void resolve(TransactionDraft draft, Consumer<TransactionDraft> onResolved, Consumer<TransactionOutcome> onRejected) {
         table.read(
                 () -> {
@@ -131,9 +133,11 @@ final class MessageTopicService implements MessageTopics {
                 reason -> onRejected.accept(new TransactionOutcome.Rejected(Reason.UNAVAILABLE, reason)));
     }
 
-    /// One subscriber does not wait for another; what follows the topic waits for all.
+    /// Expands each topic step. The subscribers are called in parallel, and later steps wait for
+    /// all of them.
     ///
-    /// @throws IllegalArgumentException if a topic has no subscribers; its message is a sentence
+    /// @throws IllegalArgumentException with a message for the client, if a topic has no
+    ///     subscribers
     static TransactionDraft withSubscribers(TransactionDraft draft, List<MessageTopic> topics) {
         List<List<Integer>> indexesByStep = new ArrayList<>();
         List<TransactionBranch> all = new ArrayList<>();
@@ -162,7 +166,7 @@ final class MessageTopicService implements MessageTopics {
         return draft.withBranches(all);
     }
 
-    /// What the subscriber gets: each takes either bytes or a text, whatever the message was sent as.
+    /// Converts the payload to the type that the subscriber accepts, binary or string.
     private static String payload(TransactionBranch topic, String address) {
         boolean acceptsBytes = TransactionBranch.acceptsBytes(address);
         if (isBinaryTopic(topic) == acceptsBytes) {

@@ -33,21 +33,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// [RowLocks] over the machines in the groups of the kind `QUEUES`.
+/// Implements [RowLocks] on top of the [RowLockMachine] in each data raft group.
 final class RowLockService implements RowLocks {
 
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
-    /// The most that the row names of one command take, unless it has only one row.
+    /// The maximum size of the row names in one command, unless it has only one row.
     private static final int MAX_COMMAND_BYTES = 512 << 10;
 
-    /// Rows that all transactions may hold. Each takes about a third of a KiB of heap.
+    /// The limit on locked rows across all transactions. Each uses about a third of a KiB of heap.
     private static final long MAX_LOCKED_ROWS = Runtime.getRuntime().maxMemory() >> 10;
 
-    /// Of the names of all held rows: 128 characters for each row.
+    /// The limit on the total length of all locked row names: 128 characters per row on average.
     private static final long MAX_LOCKED_CHARS = MAX_LOCKED_ROWS << 7;
 
-    /// Slots are shared with queues; this keeps databases from being the names of some.
+    /// Slots are shared with queues. This namespace keeps database names apart from queue names.
     private static final String NAMESPACE = "row-locks";
 
     private static final FailureReplyFactory<LockOutcome> UNANSWERED =
@@ -69,10 +69,10 @@ final class RowLockService implements RowLocks {
     private final Map<Integer, CommandBatcher<LockOutcome>> batchers = new ConcurrentSkipListMap<>();
     private final Map<Integer, RaftGroup> groups = new ConcurrentSkipListMap<>();
 
-    /// Owners that needed their rows no more at the last look.
+    /// Owners that no longer needed their locks at the previous check.
     private volatile Set<String> staleOwners = Set.of();
 
-    /// A look is under way.
+    /// Set while a check for stale locks is running.
     private final AtomicBoolean isChecking = new AtomicBoolean();
 
     RowLockService(GlobalTransactionCoordinator transactions, Supplier<SlotMap> slots) {
@@ -213,10 +213,12 @@ final class RowLockService implements RowLocks {
         return machines.values().stream().mapToLong(machine -> machine.all().size()).sum();
     }
 
-    /// Frees rows whose transaction is committed, has ended or is gone: those of databases whose raft group is led here. Twice it must have been so: rows are taken before a branch
-    /// is known.
+    /// Releases the locks of transactions that are committed, have ended or no longer exist, in the
+    /// raft groups that this node leads. An owner must be stale in two consecutive checks, because
+    /// rows are locked before their branch is registered.
     ///
-    /// Transactions lie in other groups, too, which other nodes may lead: first this one hears what was decided there.
+    /// The transactions may be stored in groups that other nodes lead, so this node first waits
+    /// until every group is readable.
     void releaseStaleLocks() {
         List<RowLockMachine> led =
                 machines.entrySet().stream()
@@ -251,7 +253,7 @@ final class RowLockService implements RowLocks {
         return group != null && group.status().role() == RaftGroup.Role.LEADER;
     }
 
-    /// @return owners that need their rows no more
+    /// @return the owners that no longer need their locks
     private Set<String> releaseUnneeded(List<RowLockMachine> led) {
         Set<String> stale = new HashSet<>();
         for (RowLockMachine machine : led) {

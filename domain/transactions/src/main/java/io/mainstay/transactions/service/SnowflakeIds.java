@@ -2,13 +2,14 @@ package io.mainstay.transactions.service;
 
 import java.util.function.LongSupplier;
 
-/// Generates numbers that rise with time and differ from node to node. Thread-safe.
+/// Generates Snowflake ids: numbers that increase with time and are unique across nodes.
+/// Thread-safe.
 ///
 /// ```
 /// 0 | Unix time in ms (43 bits) | node (7 bits) | sequence (13 bits)
 /// ```
-/// The node part is never 0, which is what nodes of 0.2.0 have there. When a millisecond's sequence
-/// is used up, or the clock is set back, the generator runs ahead of the clock.
+/// The node part is never 0, because nodes of 0.2.0 use that value. When a millisecond's sequence
+/// is exhausted, or the clock is set back, the generator runs ahead of the clock.
 final class SnowflakeIds {
 
     private static final int SEQUENCE_BITS = 13;
@@ -22,7 +23,7 @@ final class SnowflakeIds {
     private long timeMs;
     private int sequence;
 
-    /// @param raftId of this node, from 1 on
+    /// @param raftId this node's raft id, starting at 1
     SnowflakeIds(LongSupplier wallMs, int raftId) {
         this.wallMs = wallMs;
         this.node = 1L + Math.floorMod(raftId - 1, MAX_NODE);

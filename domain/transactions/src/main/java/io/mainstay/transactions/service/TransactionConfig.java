@@ -7,12 +7,13 @@ import io.mainstay.transactions.api.TransactionPolicy;
 import java.util.List;
 import java.util.TreeMap;
 
-/// What a node is told about transactions.
+/// A node's transaction settings.
 ///
-/// @param defaultPolicy what a transaction has that says nothing else
-/// @param maxRetained ended transactions that can be looked at, of all raft groups
-/// @param retentionMs none is kept for longer
-/// @param maxOpenBytes of open transactions; more are refused
+/// @param defaultPolicy for transactions that do not specify their own
+/// @param maxRetained the number of ended transactions that can still be queried, across all raft
+///     groups
+/// @param retentionMs the maximum time that an ended transaction is retained
+/// @param maxOpenBytes the total size of open transactions above which new ones are rejected
 public record TransactionConfig(TransactionPolicy defaultPolicy, int maxRetained, long retentionMs, long maxOpenBytes) {
 
     static final String PAUSE_OUTGOING_CALLS = "transactions.pause-outgoing-calls";

@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/// Transactions across services, as a part of the node: in the groups of the kind `QUEUES`.
+/// Plugs distributed transactions into the node. Its state machines are hosted in the data raft
+/// groups.
 public final class TransactionDomain implements Domain {
 
     private final DomainContext context;

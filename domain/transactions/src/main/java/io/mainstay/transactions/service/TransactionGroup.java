@@ -24,10 +24,11 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/// The transactions of one raft group on this node. Made with its machine, before the group runs.
+/// The transactions of one raft group on this node: state machine, view, branch calls and
+/// proposals. Created before the raft group starts.
 final class TransactionGroup {
 
-    /// Of changes that wait for the log.
+    /// The limit on changes waiting to be proposed.
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
     private static final CommandBatcher.FailureReplyFactory<TransactionOutcome> UNANSWERED =
@@ -49,7 +50,8 @@ final class TransactionGroup {
     private @Nullable RaftGroup group;
     private volatile @Nullable Proposers proposers;
 
-    /// Commands that add, and those that bring something to its end. They go apart, because a proposal has those of one kind only.
+    /// Separate batchers for commands that add state and commands that finish a transaction,
+    /// because a proposal can hold only one kind.
     private record Proposers(
             CommandBatcher<TransactionOutcome> adding,
             CommandBatcher<TransactionOutcome> ending,
@@ -91,7 +93,7 @@ final class TransactionGroup {
                                                 _ -> fired.run())));
     }
 
-    /// Whoever calls branches is there: makes the calls that are open.
+    /// Resumes the pending branch calls. Call once the branch callers are registered.
     void resumeCalls() {
         Check.present(group, "the raft group of these transactions").addListener(calls);
     }
@@ -100,7 +102,8 @@ final class TransactionGroup {
         return new CommandBatcher<>(group, MachineId.TRANSACTIONS, MAX_PENDING_BYTES, UNANSWERED);
     }
 
-    /// @param ending it brings something to its end, so it is taken when the disk is full
+    /// @param ending whether the command helps to finish a transaction, so that it is accepted even
+    ///     when the disk is full
     void submit(GlobalTransactionCommand command, boolean ending, Consumer<TransactionOutcome> done) {
         submit(
                 TransactionCommandCodec.level(command),
@@ -132,7 +135,7 @@ final class TransactionGroup {
         }
     }
 
-    /// Calls `ready` when the view shows everything that was acknowledged before, on whichever node.
+    /// Calls `ready` once the view reflects every write acknowledged earlier on any node.
     void read(Runnable ready, Consumer<TransactionOutcome> rejected) {
         RaftGroup raftGroup = group;
         if (raftGroup == null) {
@@ -149,7 +152,7 @@ final class TransactionGroup {
         }
     }
 
-    /// Every 100 ms.
+    /// Fires due timers and retries result proposals. Called every 100 ms.
     void tick() {
         Proposers current = proposers;
         if (current != null) {
@@ -158,14 +161,14 @@ final class TransactionGroup {
         }
     }
 
-    /// Transactions that have ended and are not forgotten.
+    /// Returns the number of transactions that have ended and are not purged yet.
     int retainedCount() {
         return machine.retainedCount();
     }
 
-    /// Forgets what has ended and is too much or too old.
+    /// Purges ended transactions that exceed the count limit or the retention time.
     ///
-    /// @param retainedFraction of those that have ended that stays; 1: all
+    /// @param retainedFraction the fraction of ended transactions to retain; 1 for all
     void purgeEnded(double retainedFraction, long retentionMs) {
         RaftGroup raftGroup = group;
         if (raftGroup != null

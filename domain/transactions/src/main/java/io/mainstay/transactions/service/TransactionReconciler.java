@@ -19,22 +19,22 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Compares what services report with the log.
+/// Compares a service's reconciliation report with the transaction log.
 final class TransactionReconciler {
 
-    /// Of one report.
+    /// The limit per report.
     private static final int MAX_DISCREPANCIES = 1_000;
 
-    /// A row and its transaction may be stamped so far apart.
+    /// The maximum difference between the timestamps of a barrier row and its transaction.
     private static final long MARGIN_MS = 1_000;
 
     private TransactionReconciler() {}
 
-    /// What the log has.
+    /// The transactions in the log.
     ///
-    /// @param all in no order
-    /// @param find by gid, `null` if there is none
-    /// @param isComplete whether none of the reported while was forgotten
+    /// @param all unordered
+    /// @param find looks up a gid; returns `null` if it does not exist
+    /// @param isComplete whether no transaction in the report's window has been purged
     record LogView(
             Iterable<GlobalTransaction> all,
             Function<String, @Nullable GlobalTransaction> find,

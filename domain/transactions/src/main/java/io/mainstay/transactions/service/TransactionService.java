@@ -58,14 +58,14 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// The transactions of this node.
+/// Implements [GlobalTransactionCoordinator] on this node.
 ///
 /// ```
-/// change → raft group of the gid → TransactionMachine → calls that it asks for → BranchCalls → BranchCaller
-///                    ▲──────────────────── their answers, which are changes ◄───────┘
+/// command → raft group of the gid → TransactionMachine → InFlightBranchCalls → BranchCaller
+///                   ▲──────────── call results, proposed as commands ◄──────────────┘
 /// ```
-/// Made before the raft groups, which ask for [#machineFor]; [#start] when they run;
-/// [#areHeadsReady] when heads are there.
+/// Created before the raft groups, which call [#machineFor]. Call [#start] once they run, and
+/// [#onHeadsReady] once the heads have started.
 public final class TransactionService implements GlobalTransactionCoordinator, AutoCloseable {
 
     private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
@@ -88,7 +88,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
     private volatile boolean paused;
     private volatile boolean areHeadsReady;
 
-    /// @param slots which raft group a new transaction is put into
+    /// @param slots maps the gid of a new transaction to its raft group
     /// @param formatLevel the level that the cluster writes
     public TransactionService(
             Platform platform,
@@ -104,7 +104,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
         this.statsCache = new TransactionStatsCache(platform.clock(), groups.values());
     }
 
-    /// The state machine of a group of the kind `QUEUES`.
+    /// Returns the state machine for a data raft group.
     public StateMachine<?, ?> machineFor(GroupInfo group) {
         return groups.computeIfAbsent(group.id(), _ -> createGroup()).machine();
     }
@@ -127,7 +127,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
         return paused;
     }
 
-    /// Begins to take changes. Call when the raft groups are started.
+    /// Starts accepting changes. Call after the raft groups have started.
     public void start(RaftGroups raftGroups) {
         idGenerator = new SnowflakeIds(platform.clock()::wallMs, raftGroups.nodeId());
         for (RaftGroup group : raftGroups.hosted(GroupKind.QUEUES)) {
@@ -138,7 +138,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
         running.add(threads.every("mainstay-history", PURGE_INTERVAL, this::purgeEnded));
     }
 
-    /// Heads have said which branches they call: goes on with what was under way.
+    /// Resumes the pending branch calls. Call after the heads have registered their branch callers.
     public void onHeadsReady() {
         groups.values().forEach(TransactionGroup::resumeCalls);
         areHeadsReady = true;
@@ -155,7 +155,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
 
     private void purgeEnded() {
         long retained = groups.values().stream().mapToLong(TransactionGroup::retainedCount).sum();
-        // A tenth more, so that it is no change for each transaction.
+        // Allow 10 % above the limit, so that not every ended transaction causes a purge command.
         double retainedFraction = retained > config.maxRetained() * 1.1 ? config.maxRetained() / (double) retained : 1;
         groups.values().forEach(group -> group.purgeEnded(retainedFraction, config.retentionMs()));
     }
@@ -261,7 +261,8 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
                 done);
     }
 
-    /// A message that is there already has its subscribers, whatever became of the topic since.
+    /// Expands the topics of a new message. An existing message keeps its subscribers, even if the
+    /// topic has changed since.
     private void resolve(
             TransactionDraft draft, Consumer<TransactionDraft> onResolved, Consumer<TransactionOutcome> onRejected) {
         if (!MessageTopicService.hasTopics(draft)) {
@@ -336,7 +337,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
         return discrepancyStore;
     }
 
-    /// Why a transaction would be refused, whenever it came.
+    /// Returns an error message if the draft is invalid, regardless of the current state.
     Optional<String> validate(TransactionDraft draft) {
         return TransactionValidator.validate(draft, callers);
     }
@@ -444,7 +445,8 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
         return groupById(slots.get().groupOf("", gid));
     }
 
-    /// A transaction stays where it is when slots move.
+    /// Finds the transaction's raft group. An existing transaction stays in its group when slots
+    /// move.
     private TransactionGroup groupOf(String gid) {
         TransactionGroup bySlot = slotGroup(gid);
         if (bySlot.view().find(gid) != null) {
@@ -479,7 +481,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
                 Comparator.comparingLong(GlobalTransaction::createdMs)
                         .reversed()
                         .thenComparing(GlobalTransaction::gid);
-        // The last of those that are wanted is on top, for a better one to take its place.
+        // A bounded heap with the oldest match on top, so that a newer match can evict it.
         PriorityQueue<GlobalTransaction> found = new PriorityQueue<>(newestFirst.reversed());
         for (TransactionGroup group : groups.values()) {
             for (GlobalTransaction each : group.view().all()) {
@@ -503,7 +505,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
     public void reconcile(ReconciliationReport report, Consumer<List<TransactionDiscrepancy>> done) {
         List<GlobalTransaction> all = new ArrayList<>();
         groups.values().forEach(group -> all.addAll(group.view().all()));
-        // Those above the limit are forgotten from time to time.
+        // Transactions above the retention limits are purged periodically.
         boolean isComplete =
                 all.size() < config.maxRetained() * 9L / 10 && report.windowMs() < config.retentionMs() / 2;
         List<TransactionDiscrepancy> found =
@@ -523,7 +525,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
         waiters.add(gid, max, done);
     }
 
-    /// Ends its threads. Calls that are under way are made again after the next start.
+    /// Stops the background threads. Calls in flight are repeated after the next start.
     @Override
     public void close() {
         running.forEach(Threads.Handle::close);

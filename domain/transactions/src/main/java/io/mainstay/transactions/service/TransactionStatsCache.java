@@ -8,7 +8,8 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator.Stats;
 import java.util.Collection;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Figures of all transactions of a node. Those that need a look at each are made once a second at most. Thread-safe.
+/// Statistics for all transactions on this node. Values that need a full scan are recomputed at
+/// most once per second. Thread-safe.
 final class TransactionStatsCache {
 
     private static final long MAX_AGE_NANOS = 1_000_000_000L;
@@ -38,7 +39,7 @@ final class TransactionStatsCache {
         return currentSample().values();
     }
 
-    /// Payloads and what else open transactions take, about.
+    /// Returns the approximate heap size of the open transactions, including their payloads.
     long openBytes() {
         return currentSample().openBytes();
     }

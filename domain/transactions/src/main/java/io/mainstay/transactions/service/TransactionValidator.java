@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// What is wrong with a request, before it goes to the log: a sentence for its sender.
+/// Validates a request before it is proposed. Each method returns an error message for the client,
+/// or empty if the request is valid.
 final class TransactionValidator {
 
     static final String INVALID_GID_MESSAGE =
@@ -84,7 +85,7 @@ final class TransactionValidator {
         return Optional.empty();
     }
 
-    /// Whether each branch can have its turn at some time.
+    /// Whether the dependencies let every branch run eventually.
     private static boolean isAcyclic(List<TransactionBranch> branches) {
         Set<Integer> done = new HashSet<>();
         boolean hasProgress = true;

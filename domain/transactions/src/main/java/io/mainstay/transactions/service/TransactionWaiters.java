@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Who wants to know how a transaction ends. Thread-safe.
+/// Tracks the callers that wait for a transaction to end. Thread-safe.
 final class TransactionWaiters {
 
     private record Waiter(long deadlineNanos, Consumer<Optional<GlobalTransaction>> done) {}
@@ -37,7 +37,7 @@ final class TransactionWaiters {
                     all.add(waiter);
                     return all;
                 });
-        // It may have ended before anybody waited.
+        // The transaction may have ended before the waiter was added.
         GlobalTransaction current = find.apply(gid);
         if (current == null || shouldNotify(current)) {
             notifyWaiters(gid, current);
@@ -61,7 +61,7 @@ final class TransactionWaiters {
         }
     }
 
-    /// Answers those who have waited long enough.
+    /// Notifies the waiters whose timeout has expired.
     void tick() {
         if (byGid.isEmpty()) {
             return;

@@ -1,4 +1,5 @@
-/// Transactions as heads call them, and the calls that a leader makes. Start with [TransactionService].
+/// Implements the transaction API for heads, and makes the branch calls on the leader. Start with
+/// [TransactionService].
 @NullMarked
 package io.mainstay.transactions.service;
 

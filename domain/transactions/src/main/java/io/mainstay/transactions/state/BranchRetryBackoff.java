@@ -4,19 +4,20 @@ import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.TransactionPolicy;
 
-/// When a call without a result is tried again: after the pause of the [TransactionPolicy], then
-/// after twice as long each time, until it is given up.
+/// Schedules the retry of a call without a result. The backoff starts at the value in the
+/// [TransactionPolicy] and doubles each time, until the call is parked.
 ///
-/// Pauses differ by up to a tenth from transaction to transaction, so that a service that comes
-/// back does not meet all of them at once. What differs is a hash and no chance: members agree.
+/// A jitter of up to 10 % keeps a recovering service from receiving all retries at once. The jitter
+/// comes from a hash, so all replicas compute the same value.
 final class BranchRetryBackoff {
 
     private BranchRetryBackoff() {}
 
-    /// The leg after a call without a result.
+    /// Returns the leg's state after a call without a result.
     ///
-    /// @param number the transaction's
-    /// @param isOngoing whether the branch is at work, so that pauses need not grow
+    /// @param number the transaction's number
+    /// @param isOngoing whether the branch reported that it is still working, so that the backoff
+    ///     does not grow
     static BranchLeg scheduleRetry(
             BranchLeg leg, TransactionPolicy policy, long number, boolean isOngoing, CallResult result, long nowMs) {
         if (nowMs - leg.firstAttemptMs() >= policy.parkAfterMs()) {
@@ -33,7 +34,7 @@ final class BranchRetryBackoff {
 
     private static long withJitter(long backoffMs, long number, int attempts) {
         long hash = (number * 31 + attempts) * 0x9E3779B97F4A7C15L >>> 44;
-        // 0.9 to 1.1 of it.
+        // Between 0.9 and 1.1 times the backoff.
         return Math.max(1, backoffMs * 9 / 10 + (backoffMs / 5 * hash >> 20));
     }
 }

@@ -6,7 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/// Transactions that have ended, by when they did and then by number. They come nearly in that order, so only those of the last millisecond are sorted.
+/// Holds ended transactions, ordered by end time and then by number. They arrive almost in that
+/// order, so only those of the latest millisecond need sorting.
 final class EndedTransactionQueue {
 
     static final Comparator<GlobalTransaction> ORDER =
@@ -18,7 +19,7 @@ final class EndedTransactionQueue {
     private final ArrayDeque<GlobalTransaction> earlier = new ArrayDeque<>();
     private final PriorityQueue<GlobalTransaction> latest = new PriorityQueue<>(ORDER);
 
-    /// @param ended not before any other one did
+    /// @param ended must not have ended earlier than any transaction added before
     void add(GlobalTransaction ended) {
         while (!latest.isEmpty() && latest.element().changedMs() < ended.changedMs()) {
             earlier.add(latest.remove());
@@ -30,7 +31,7 @@ final class EndedTransactionQueue {
         return earlier.size() + latest.size();
     }
 
-    /// When the first one ended; [Long#MAX_VALUE] if there is none.
+    /// Returns the end time of the oldest transaction; [Long#MAX_VALUE] if there is none.
     long oldestEndMs() {
         return size() == 0
                 ? Long.MAX_VALUE

@@ -2,7 +2,7 @@ package io.mainstay.transactions.state;
 
 import java.util.Locale;
 
-/// What people are told of a value.
+/// Formats enum constants for messages and audit entries.
 final class EnumLabels {
 
     private EnumLabels() {}

@@ -2,12 +2,13 @@ package io.mainstay.transactions.state;
 
 import org.jspecify.annotations.Nullable;
 
-/// A value that one transaction after the other has. They share one object: each that is kept has to be copied by the collector.
+/// Lets consecutive transactions share one instance of an equal value. That reduces the retained
+/// objects that the garbage collector must copy.
 final class LastValueInterner<T> {
 
     private @Nullable T last;
 
-    /// An object that is equal to this one.
+    /// Returns the previous instance if it equals `value`, otherwise `value`.
     T intern(T value) {
         T previous = last;
         if (previous != null && previous.equals(value)) {

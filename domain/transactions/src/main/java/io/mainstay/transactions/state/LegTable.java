@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// All legs of a global transaction by their numbers, which [io.mainstay.transactions.api.BranchCall] and its answer bear.
+/// The legs of a global transaction, indexed by the leg number that a
+/// [io.mainstay.transactions.api.BranchCall] and its result carry.
 ///
 /// ```
-/// 0: the question to a message's sender | 1: forward of the first branch | 2: backward of it | 3: forward of the second …
+/// 0: check call | 1: first branch forward | 2: first branch backward | 3: second branch forward …
 /// ```
 final class LegTable {
 
@@ -42,7 +43,7 @@ final class LegTable {
         return number % 2 == 1;
     }
 
-    /// The branch's place, from 0.
+    /// Returns the zero-based index of the leg's branch.
     static int branchOf(int number) {
         return (number - 1) / 2;
     }
@@ -55,7 +56,7 @@ final class LegTable {
         return legs[number];
     }
 
-    /// `null` if there is no such number.
+    /// Returns `null` if the number is out of range.
     @Nullable BranchLeg find(int number) {
         return number >= 0 && number < legs.length ? legs[number] : null;
     }
@@ -64,7 +65,7 @@ final class LegTable {
         legs[number] = leg;
     }
 
-    /// Whether the leg is what that status is about.
+    /// Whether the leg is called while the transaction has this status.
     static boolean isActiveIn(TransactionStatus status, int number) {
         return switch (status) {
             case PREPARED -> number == CHECK;

@@ -5,12 +5,12 @@ import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 
-/// What an operator's word does to a transaction, and when it is refused.
+/// Applies an operator's request to a transaction, or rejects it.
 final class OperatorRules {
 
     private OperatorRules() {}
 
-    /// Does it, or says why not: a sentence.
+    /// Applies the request and returns an empty string, or returns the reason for its rejection.
     static String tryApply(TransactionTransition transition, GlobalTransaction found, OperatorRequest request) {
         if (found.hasEnded()) {
             return "Transaction %s has already ended".formatted(found.gid());

@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/// Values by name, so few that readers get a new list after each change and a snapshot has all of them.
+/// Base class for a state machine that holds a small table of named values. Readers get a new list
+/// after each change, and a snapshot contains all values.
 ///
-/// @param <V> immutable values
-/// @param <C> commands
-/// @param <R> what becomes of a command
+/// @param <V> the immutable value type
+/// @param <C> the command type
+/// @param <R> the outcome of a command
 public abstract class TableMachine<V, C, R> implements StateMachine<C, R> {
 
     private static final int SNAPSHOT_VERSION = 1;
@@ -26,7 +27,7 @@ public abstract class TableMachine<V, C, R> implements StateMachine<C, R> {
     private boolean changed;
     private volatile List<V> view = List.of();
 
-    /// By name. Any thread.
+    /// Returns all values, sorted by name. Any thread.
     public final List<V> all() {
         return view;
     }
@@ -50,7 +51,7 @@ public abstract class TableMachine<V, C, R> implements StateMachine<C, R> {
         changed = true;
     }
 
-    /// Whether it was there.
+    /// Returns whether the value existed.
     protected final boolean remove(String name) {
         boolean existed = values.remove(name) != null;
         changed |= existed;

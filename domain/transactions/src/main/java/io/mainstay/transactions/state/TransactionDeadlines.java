@@ -5,23 +5,23 @@ import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionStatus;
 
-/// When time alone changes a global transaction.
+/// Computes when a global transaction's timeout, retries and delay are due.
 ///
-/// @param old the transaction before the present change
+/// @param old the transaction before the current change
 record TransactionDeadlines(GlobalTransaction old) {
 
-    /// Whether its owner has had its time.
+    /// Whether the transaction's timeout has expired.
     boolean hasTimedOut(long nowMs) {
         long timeoutMs = old.policy().timeoutMs();
         return timeoutMs > 0 && nowMs >= timeoutStartMs(old.changedMs()) + timeoutMs;
     }
 
-    /// A workflow may take its time as long as its program is heard.
+    /// A workflow's timeout restarts with each report from its application.
     private long timeoutStartMs(long lastReportMs) {
         return old.mode() == TransactionMode.WORKFLOW ? lastReportMs : old.createdMs();
     }
 
-    /// @param status after the change, as the legs
+    /// @param status the status after the change; `legs` also reflects the change
     /// @return [Long#MAX_VALUE] if nothing is due
     long nextDueMs(TransactionStatus status, LegTable legs, long nowMs) {
         if (status.isFinal()) {
@@ -41,10 +41,10 @@ record TransactionDeadlines(GlobalTransaction old) {
         return status == TransactionStatus.SUBMITTED && nowMs < earliestMs ? Math.min(next, earliestMs) : next;
     }
 
-    /// Whether the time-out is still to come.
+    /// Whether the timeout can still expire.
     private boolean isTimeoutPending(TransactionStatus status, LegTable legs, long nowMs) {
         if (old.mode() == TransactionMode.WORKFLOW) {
-            // Afterwards its program is called again after pauses.
+            // After the first call to resume the workflow, the retry backoff applies instead.
             return legs.get(LegTable.CHECK).state() == BranchLeg.State.WAITING;
         }
         boolean mayTimeOut =

@@ -48,15 +48,16 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/// The global transactions of one raft group: who decides, what is due, which calls are asked for.
+/// The state machine for the global transactions of one raft group: records decisions, tracks
+/// timers and requests branch calls.
 ///
-/// What it asks for are effects: the leader makes the calls and brings their answers as commands. A
-/// call that was asked for and not answered stays [BranchLeg.State#CALLED], so the next leader
-/// finds it in [#forEachPendingCall].
+/// Branch calls are effects: the leader makes them and proposes their results as commands. A call
+/// without a recorded result stays in [BranchLeg.State#CALLED], so the next leader finds it through
+/// [#forEachPendingCall].
 public final class TransactionMachine
         implements StateMachine<GlobalTransactionCommand, TransactionOutcome> {
 
-    /// Due transactions that one command takes.
+    /// The maximum number of due transactions that one command processes.
     private static final int MAX_TIMERS_PER_COMMAND = 1_000;
 
     private static final Comparator<GlobalTransaction> BY_NUMBER =
@@ -65,7 +66,7 @@ public final class TransactionMachine
     private final Consumer<BranchCall> calls;
     private final GlobalTransactionView view;
 
-    /// By [GlobalTransaction#dueMs].
+    /// Keyed by [GlobalTransaction#dueMs].
     private Timers timers = new Timers(BlockStore.NONE);
 
     private EndedTransactionQueue ended = new EndedTransactionQueue();
@@ -76,7 +77,7 @@ public final class TransactionMachine
     private volatile int retained;
     private volatile long oldestEndMs = Long.MAX_VALUE;
 
-    /// @param calls takes what is asked for, on the leader, on the apply thread
+    /// @param calls receives the requested branch calls, on the leader's apply thread
     public TransactionMachine(GlobalTransactionView view, Consumer<BranchCall> calls) {
         this.view = view;
         this.calls = calls;
@@ -129,7 +130,7 @@ public final class TransactionMachine
         if (found == null) {
             return complete(new TransactionTransition(create(draft, ++lastNumber, nowMs), nowMs));
         }
-        // Whoever goes on with a workflow hears how far it is.
+        // An application that resumes a workflow receives its progress so far.
         boolean isOpen = found.status() == TransactionStatus.PREPARED || found.mode() == TransactionMode.WORKFLOW;
         return isOpen && found.mode() == draft.mode()
                 ? Applied.of(new Done(found))
@@ -386,7 +387,7 @@ public final class TransactionMachine
         return Applied.of(new NotFound());
     }
 
-    /// Lets everything follow, and keeps what came of it.
+    /// Settles the transition, stores its result, and returns the requested calls as effects.
     private Applied<TransactionOutcome> complete(TransactionTransition transition) {
         GlobalTransaction changed = transition.settle().result();
         GlobalTransaction old = view.put(changed);
@@ -410,12 +411,13 @@ public final class TransactionMachine
         }
     }
 
-    /// When something is due; [Long#MAX_VALUE] if nothing is. Apply thread only.
+    /// Returns the time of the next timer; [Long#MAX_VALUE] if there is none. Apply thread only.
     public long nextDueMs() {
         return timers.nextDueMs();
     }
 
-    /// Shows each call that was asked for and has no answer, and whether one is still wanted. Apply thread only.
+    /// Visits each requested call that has no result yet, and reports whether it is still needed.
+    /// Apply thread only.
     public void forEachPendingCall(PendingCallVisitor visitor) {
         for (GlobalTransaction each : view.appliedOpen().sorted(BY_NUMBER).toList()) {
             TransactionTransition transition = new TransactionTransition(each, 0);
@@ -435,12 +437,13 @@ public final class TransactionMachine
         view.publish();
     }
 
-    /// How many have ended and are not forgotten. Any thread.
+    /// Returns the number of transactions that have ended and are not purged yet. Any thread.
     public int retainedCount() {
         return retained;
     }
 
-    /// When the first of them ended; [Long#MAX_VALUE] if there is none. Any thread.
+    /// Returns the end time of the oldest retained transaction; [Long#MAX_VALUE] if there is none.
+    /// Any thread.
     public long oldestEndMs() {
         return oldestEndMs;
     }

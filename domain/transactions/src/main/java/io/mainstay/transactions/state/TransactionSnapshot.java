@@ -13,7 +13,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/// The bytes of a snapshot: the last number, then each transaction in the order of creation. What is due follows from them.
+/// The snapshot format: the last transaction number, then each transaction in order of creation.
+/// Timers are rebuilt from the transactions.
 final class TransactionSnapshot {
 
     static final int WITHOUT_STATE_MACHINES = 1;
@@ -21,7 +22,7 @@ final class TransactionSnapshot {
     /// The same layout, with transactions of a mode that releases before 0.3.0 do not know.
     static final int VERSION = 2;
 
-    /// Written at once.
+    /// The size of each write to the sink.
     private static final int CHUNK_BYTES = 64 << 10;
 
     private TransactionSnapshot() {}

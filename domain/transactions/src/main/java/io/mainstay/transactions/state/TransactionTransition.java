@@ -16,14 +16,16 @@ import io.mainstay.transactions.api.TransactionLimits;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One change of one global transaction, with everything that follows from it at once.
+/// One state transition of a global transaction, including all its immediate consequences.
 ///
-/// Something happens to it (an answer, a decision, or only time), then [#settle] does what can be done without waiting: it moves the status on and asks for calls.
-/// The rules:
-/// - A branch is completed when those in front of it are (a saga in order); what was reserved or prepared is confirmed all at once.
-/// - It is undone when those behind it are, and only if it was called. A saga's action that is under way has to end first, so that it does not come after its
-///   compensation.
-/// - Only a saga's action, and the question to a message's sender, may fail. Everything else is tried until it is done.
+/// First an event is applied: a call result, a decision, or only the passage of time. Then
+/// [#settle] advances the status as far as possible and requests branch calls. The rules:
+/// - A branch is completed after its predecessors, as in a sequential saga. Reserved or prepared
+///   branches are all confirmed at once.
+/// - A branch is rolled back after its successors, and only if it was called. A saga action in
+///   flight must finish first, so that it does not arrive after its compensation.
+/// - Only a saga action and a message's check call may fail. All other calls are retried until they
+///   succeed.
 final class TransactionTransition {
 
     private static final String CHECK_BRANCH = "00";
@@ -32,7 +34,7 @@ final class TransactionTransition {
     private static final int ENGINE = 0;
 
     /// No further branch gets its first call while this many calls are in flight. A transaction
-    /// with at most [TransactionLimits#MAX_BRANCHES] branches never waits for that.
+    /// with at most [TransactionLimits#MAX_BRANCHES] branches never hits this limit.
     private static final int MAX_CALLS_IN_FLIGHT = TransactionLimits.MAX_BRANCHES;
 
     private final GlobalTransaction old;
@@ -54,14 +56,14 @@ final class TransactionTransition {
         this.auditEntries = new ArrayList<>(old.auditEntries());
     }
 
-    // What happens.
+    // Events.
 
     void submit() {
         status = TransactionStatus.SUBMITTED;
     }
 
     void abort(String cause) {
-        // Nobody was called yet for a message: there is nothing to undo.
+        // No branch of a message was called yet, so there is nothing to roll back.
         status = old.mode() == TransactionMode.MESSAGE ? TransactionStatus.FAILED : TransactionStatus.ABORTING;
         reason = cause;
     }
@@ -94,13 +96,14 @@ final class TransactionTransition {
         auditEntries.add(entry);
     }
 
-    /// False if nobody waits for that answer any more.
+    /// Applies a call's result. Returns `false` if the result is stale.
     boolean onCallResult(int number, int attempt, CallResult result) {
         BranchLeg leg = legs.find(number);
         if (leg == null || leg.state() != BranchLeg.State.CALLED || leg.attempts() != attempt) {
             return false;
         }
-        // Its program has said what came of it, or says it later.
+        // A workflow's application reports its result in a separate request, before or after this
+        // response.
         boolean isWorkflow = old.mode() == TransactionMode.WORKFLOW;
         boolean mayFail =
                 number == LegTable.CHECK && !isWorkflow
@@ -144,7 +147,7 @@ final class TransactionTransition {
         return BranchRetryBackoff.scheduleRetry(leg, old.policy(), old.number(), isOngoing, result, nowMs);
     }
 
-    /// Calls at once what waits for another try. Returns how many do.
+    /// Makes all calls that are waiting for a retry due immediately, and returns their number.
     int retryNow() {
         int count = 0;
         for (int number = 0; number < legs.count(); number++) {
@@ -156,7 +159,8 @@ final class TransactionTransition {
         return count;
     }
 
-    /// Takes what is asked of the branch now for done, if it has no result. False if there is nothing of the kind.
+    /// Marks the branch's current call as skipped. Returns `false` unless that call is waiting for
+    /// a retry.
     boolean skip(String id, String cause) {
         for (int i = 0; i < old.branches().size(); i++) {
             int number = status == TransactionStatus.ABORTING ? LegTable.backward(i) : LegTable.forward(i);
@@ -171,9 +175,9 @@ final class TransactionTransition {
         return false;
     }
 
-    // What follows.
+    // Consequences.
 
-    /// Does everything that can be done at this time.
+    /// Advances the transaction as far as possible without waiting.
     TransactionTransition settle() {
         boolean hasProgress = true;
         while (hasProgress) {
@@ -271,7 +275,7 @@ final class TransactionTransition {
     private boolean settleAborting() {
         boolean allDone = true;
         boolean anyCompleted = false;
-        // For each branch, how many others must be undone first.
+        // For each branch, how many others must be rolled back first.
         int[] blockers = new int[old.branches().size()];
         for (int i = 0; i < blockers.length; i++) {
             if (!isRolledBack(i)) {
@@ -324,7 +328,8 @@ final class TransactionTransition {
         return deadlines.hasTimedOut(nowMs);
     }
 
-    /// True if that was all: there is nobody to call.
+    /// Requests the leg's call. Returns `true` if the leg has no target and so completed
+    /// immediately.
     private boolean requestCall(int number) {
         BranchLeg leg = legs.get(number);
         if (leg.target().isEmpty()) {
@@ -366,14 +371,15 @@ final class TransactionTransition {
         return old.mode() == TransactionMode.WORKFLOW ? old.note() : "";
     }
 
-    // What comes of it.
+    // Results.
 
-    /// Calls that are asked for now.
+    /// Returns the calls that this transition requests.
     List<BranchCall> calls() {
         return calls;
     }
 
-    /// Calls that were asked for before and have no answer. Whoever leads next makes them again.
+    /// Returns the calls that were requested earlier and have no result. The next leader repeats
+    /// them.
     List<BranchCall> pendingCalls() {
         List<BranchCall> pending = new ArrayList<>();
         for (int number = 0; number < legs.count(); number++) {
@@ -384,7 +390,8 @@ final class TransactionTransition {
         return pending;
     }
 
-    /// Whether a call without an answer is still wanted: an action of a saga that is being undone is not.
+    /// Whether a pending call is still needed. The action of a saga that is being rolled back is
+    /// not.
     boolean isNeeded(BranchCall call) {
         return LegTable.isActiveIn(status, call.leg());
     }

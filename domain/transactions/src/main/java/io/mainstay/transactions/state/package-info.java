@@ -1,4 +1,4 @@
-/// What the log makes of transactions. Pure: no clock, no I/O, no chance. Start with
+/// The transaction state machine. Deterministic: no clock, I/O or randomness. Start with
 /// [TransactionMachine]; [TransactionTransition] has the rules.
 @NullMarked
 package io.mainstay.transactions.state;

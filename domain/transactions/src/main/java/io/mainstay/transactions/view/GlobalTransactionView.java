@@ -15,12 +15,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The transactions of one raft group, for its machine and for readers of any thread. Readers see changes after [#publish].
+/// The transactions of one raft group, for its state machine and for readers on any thread. Readers
+/// see changes after [#publish].
 ///
-/// Both share one table: tens of thousands are kept, and each table of that size is far from the processor.
+/// Both share one table, because tens of thousands of transactions are retained, and each table of
+/// that size causes CPU cache misses.
 public final class GlobalTransactionView {
 
-    /// One transaction through its life.
+    /// Holds the applied and the published version of one transaction.
     private static final class Holder {
         private GlobalTransaction applied;
         private volatile @Nullable GlobalTransaction published;
@@ -33,7 +35,7 @@ public final class GlobalTransactionView {
         }
     }
 
-    /// @param open those that have not ended, by their numbers
+    /// @param open the transactions that have not ended, by number
     private record Table(Map<String, Holder> byGid, Map<Long, Holder> open) {
         Table() {
             this(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
@@ -45,22 +47,23 @@ public final class GlobalTransactionView {
     private final CopyOnWriteArrayList<Consumer<GlobalTransaction>> listeners =
             new CopyOnWriteArrayList<>();
 
-    /// Of the apply thread; the one that is shown, but after [#clear].
+    /// Owned by the apply thread. The same object as `published`, except between [#clear] and the
+    /// next publish.
     private Table table = new Table();
 
     private volatile Table published = table;
 
-    /// Of the apply thread.
+    /// Owned by the apply thread.
     private final List<Change> changes = new ArrayList<>();
 
-    /// `listener` runs on the apply thread after readers see a change.
+    /// Adds a listener, which runs on the apply thread after a change is published.
     public void onChange(Consumer<GlobalTransaction> listener) {
         listeners.add(listener);
     }
 
-    /// Apply thread.
+    /// Stores a new version of a transaction. Apply thread.
     ///
-    /// @return what it was before; null: it is new
+    /// @return the previous version; `null` if the transaction is new
     public @Nullable GlobalTransaction put(GlobalTransaction transaction) {
         Holder holder = table.byGid.get(transaction.gid());
         GlobalTransaction old = holder == null ? null : holder.applied;
@@ -95,40 +98,40 @@ public final class GlobalTransactionView {
         return last.holder == change.holder && last.to.status() == change.to.status();
     }
 
-    /// Of one that has ended; readers miss it at once. Apply thread.
+    /// Removes an ended transaction, with immediate effect for readers. Apply thread.
     public void purge(GlobalTransaction transaction) {
         table.byGid.remove(transaction.gid());
     }
 
-    /// What is put from now on is all there is. Apply thread.
+    /// Starts an empty table, which replaces the current one at the next publish. Apply thread.
     public void clear() {
         changes.clear();
         table = new Table();
     }
 
-    /// As it was put last. Apply thread.
+    /// Returns the latest applied version. Apply thread.
     public @Nullable GlobalTransaction applied(String gid) {
         Holder holder = table.byGid.get(gid);
         return holder == null ? null : holder.applied;
     }
 
-    /// The same of one that has not ended.
+    /// Returns the latest applied version of an open transaction. Apply thread.
     public @Nullable GlobalTransaction appliedOpen(long number) {
         Holder holder = table.open.get(number);
         return holder == null ? null : holder.applied;
     }
 
-    /// The same of all that have not ended, in no order.
+    /// Returns the latest applied versions of all open transactions, unordered. Apply thread.
     public Stream<GlobalTransaction> appliedOpen() {
         return table.open.values().stream().map(holder -> holder.applied);
     }
 
-    /// The same of all.
+    /// Returns the latest applied versions of all transactions, unordered. Apply thread.
     public Stream<GlobalTransaction> applied() {
         return table.byGid.values().stream().map(holder -> holder.applied);
     }
 
-    /// Apply thread.
+    /// Makes the applied changes visible to readers, and notifies the listeners. Apply thread.
     public void publish() {
         for (Change change : changes) {
             change.holder.published = change.to;
@@ -147,12 +150,13 @@ public final class GlobalTransactionView {
         return holder == null ? null : holder.published;
     }
 
-    /// In no order; each as it was at some moment of the call.
+    /// Returns all transactions, unordered. Each is a version that was current at some point during
+    /// the call.
     public Collection<GlobalTransaction> all() {
         return publishedOf(published.byGid.values()).toList();
     }
 
-    /// As [#all], of those that have not ended.
+    /// Like [#all], but only the open transactions.
     public Collection<GlobalTransaction> open() {
         return publishedOf(published.open.values()).filter(each -> !each.hasEnded()).toList();
     }

@@ -1,4 +1,4 @@
-/// Transactions as readers see them.
+/// The published transaction state, readable from any thread. Start with [GlobalTransactionView].
 @NullMarked
 package io.mainstay.transactions.view;
 

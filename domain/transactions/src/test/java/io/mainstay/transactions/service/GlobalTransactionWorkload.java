@@ -43,15 +43,16 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/// Transactions on the nodes of a simulation: machine, calls and timers of production, with clients who decide this and that about few transactions.
+/// Runs the production state machine, branch calls and timers on simulated nodes. Clients send
+/// random commands for a small set of transactions.
 final class GlobalTransactionWorkload implements SimWorkload {
 
     private static final long TICK_NANOS = 10_000_000;
 
-    /// Gids of a group at one time; clients meet at them.
+    /// The number of gids in use per group at one time, small so that clients collide.
     private static final int CONCURRENT_GIDS = 12;
 
-    /// Commands after which there are others.
+    /// The number of commands after which a new set of gids is used.
     private static final int COMMANDS_PER_GENERATION = 60;
 
     private static final TransactionPolicy POLICY =
@@ -67,8 +68,8 @@ final class GlobalTransactionWorkload implements SimWorkload {
         this(new SimulatedBranches(true), callerWrapper -> callerWrapper, groupWrapper -> groupWrapper);
     }
 
-    /// @param callerWrapper where a bug may be planted between nodes and services
-    /// @param groupWrapper the same between transactions and their raft group
+    /// @param callerWrapper plants a bug between the nodes and the services
+    /// @param groupWrapper plants a bug between the transactions and their raft group
     GlobalTransactionWorkload(
             SimulatedBranches branches,
             UnaryOperator<BranchCaller> callerWrapper,
@@ -88,7 +89,7 @@ final class GlobalTransactionWorkload implements SimWorkload {
         return List.of(created.machine());
     }
 
-    /// The program of a workflow says what came of it when it is asked to go on.
+    /// Simulates workflow applications, which report their result when they are resumed.
     private BranchCaller withWorkflows(SimHost host, int group, BranchCaller services) {
         return new BranchCaller() {
             @Override
@@ -174,7 +175,7 @@ final class GlobalTransactionWorkload implements SimWorkload {
         return mode == TransactionMode.WORKFLOW ? finish(gid) : new Submit(draft(gid, mode));
     }
 
-    /// The same for each gid: whoever sends one again sends the same.
+    /// Returns the same draft for the same gid, as a retrying client would send.
     private static TransactionDraft draft(String gid, TransactionMode mode) {
         int hash = gid.hashCode() >>> 4;
         boolean concurrent = hash % 3 == 0;
@@ -191,7 +192,7 @@ final class GlobalTransactionWorkload implements SimWorkload {
         return new TransactionDraft(gid, mode, POLICY, hasCheck ? "sim://ask" : "", "", "", all);
     }
 
-    /// A step of a workflow.
+    /// Turns a branch into an executed workflow step.
     private static TransactionBranch executedStep(TransactionBranch branch) {
         return branch.withLegs(BranchLeg.to("").ended(BranchLeg.State.SUCCEEDED, 0, ""), BranchLeg.to(""));
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
 
-/// When jobs are due.
+/// Tests the due times of job schedules.
 class JobScheduleTest {
 
     private static String next(String schedule, String zone, String after) {

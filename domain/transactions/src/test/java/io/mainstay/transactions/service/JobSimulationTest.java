@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Jobs on three voters under every fault: members agree after each command, snapshots included.
+/// Simulates jobs on three voters under every fault. The replicas must match after each command,
+/// including their snapshots.
 class JobSimulationTest {
 
     @Test

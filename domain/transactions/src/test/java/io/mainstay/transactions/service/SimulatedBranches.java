@@ -19,34 +19,35 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Services that take part, with a barrier each, behind a network that loses questions and answers and keeps some for long. They live through every fault, know what
-/// was decided, and notice a call that nobody decided.
+/// Simulates participant services, each with a barrier, behind a network that drops and delays
+/// requests and responses. The services survive every fault, know each decision, and detect a call
+/// that no decision allows.
 final class SimulatedBranches {
 
     private static final long MS = 1_000_000;
 
-    /// What the database of a service has of one branch.
+    /// The state of one branch in a service's database.
     private static final class Rows {
         boolean forward;
         boolean backward;
 
-        /// The effect of the forward way: 0 or 1, unless something is wrong.
+        /// The net effect of the forward operation: 0 or 1, unless there is a bug.
         int effect;
     }
 
-    /// Of all members: a decision is one for everybody.
+    /// Shared by all replicas, because a decision is global.
     private final Map<String, TransactionStatus> decisions = new HashMap<>();
 
     private final Map<String, TreeMap<String, Rows>> rows = new HashMap<>();
     private final boolean barrier;
     long calls;
 
-    /// @param barrier whether services recognise what comes twice or too late
+    /// @param barrier whether the services detect duplicate and late calls
     SimulatedBranches(boolean barrier) {
         this.barrier = barrier;
     }
 
-    /// A node's way to them.
+    /// Returns the branch caller for a node.
     BranchCaller callerFor(SimHost host) {
         return new BranchCaller() {
             @Override
@@ -101,7 +102,7 @@ final class SimulatedBranches {
                 });
     }
 
-    /// Whether a branch can do what it is asked, and a message is to be sent: always the same.
+    /// Decides deterministically whether a branch's action, or a message's check call, succeeds.
     static boolean succeeds(String gid, String branch) {
         return Math.floorMod((gid + branch).hashCode() * 31, 7) != 0;
     }
@@ -142,12 +143,13 @@ final class SimulatedBranches {
                         || call.branch().equals(TransactionBranch.ENGINE_ID)
                         || decided == TransactionStatus.SUBMITTED && call.op() == call.mode().forward()
                         || decided == TransactionStatus.ABORTING && call.op() == call.mode().backward()
-                        // A deposed leader may still be at what was decided before.
+                        // A deposed leader may still be executing an earlier decision.
                         || call.mode() == TransactionMode.SAGA && decided != null;
         require(isAllowed, "%s of %s was called, decided is %s", call.op(), call.gid(), decided);
     }
 
-    /// Each member tells what it applies. Members are behind each other, so an old status means nothing.
+    /// Receives each change that a replica applies. Replicas lag behind each other, so an old
+    /// status is ignored.
     void onApplied(GlobalTransaction now) {
         TransactionStatus status = now.status();
         TransactionStatus before = decisions.get(now.gid());
@@ -180,10 +182,10 @@ final class SimulatedBranches {
         return !(saga.status() == TransactionStatus.SUBMITTED ? engine.forward() : engine.backward()).isDone();
     }
 
-    /// Its branches have done all of it, or nothing.
+    /// Checks that either all branches took effect or none did.
     void requireAtomic(GlobalTransaction ended) {
         if (ended.mode() == TransactionMode.WORKFLOW) {
-            // Its steps are no calls of ours.
+            // The coordinator does not call a workflow's steps.
             return;
         }
         int expected = ended.status() == TransactionStatus.SUCCEEDED ? 1 : 0;

@@ -14,7 +14,7 @@ class SnowflakeIdsTest {
     @Test
     void nodesNeverGenerateTheSameNumberInOneMillisecond() {
         Set<Long> all = new HashSet<>();
-        // What a node of 0.2.0 generates first.
+        // The first number that a node of 0.2.0 generates.
         all.add(nowMs << 20);
         for (int node = 1; node <= 5; node++) {
             SnowflakeIds ids = new SnowflakeIds(() -> nowMs, node);

@@ -18,7 +18,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Topics of messages and findings of reports on three voters under every fault: members agree after each command, snapshots included.
+/// Simulates message topics and discrepancies on three voters under every fault. The replicas must
+/// match after each command, including their snapshots.
 class TableSimulationTest {
 
     @Test

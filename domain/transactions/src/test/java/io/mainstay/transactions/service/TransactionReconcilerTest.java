@@ -71,7 +71,7 @@ class TransactionReconcilerTest {
         assertThat(discrepancies(paid, true, new Row("paid", "01", "try")))
                 .containsExactly(
                         "the service responded to 'confirm' with success, but has no barrier row for it");
-        // The next report has it.
+        // The next report contains the row.
         assertThat(discrepancies(paid, true, new Row("paid", "01", "confirm"))).isEmpty();
     }
 
@@ -113,7 +113,7 @@ class TransactionReconcilerTest {
                         "the service executed 'action' for a transaction that is not in the log");
     }
 
-    /// The service may have read its notes before.
+    /// The service may have read its barrier rows before the transaction ended.
     @Test
     void recentlyEndedTransactionIsLeftForTheNextReport() {
         GlobalTransaction fresh =

@@ -19,7 +19,8 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/// Transactions on three voters under every fault: each one ends, its branches have done all of it or nothing, and nobody was called without a decision.
+/// Simulates transactions on three voters under every fault. Each transaction must end, either all
+/// or none of its branches must take effect, and no branch may be called without a decision.
 class TransactionSimulationTest {
 
     private static final int SEEDS_FOR_A_BUG = 30;
@@ -92,7 +93,7 @@ class TransactionSimulationTest {
         assertThat(firstFailure(true, assumesSuccess, groupWrapper -> groupWrapper)).contains("effects");
     }
 
-    /// A leader that does not go on with what the one before it had under way.
+    /// Plants a leader that does not resume the pending calls of its predecessor.
     @Test
     void callsLostInFailoverAreDetected() {
         UnaryOperator<RaftGroup> skipsResume =

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 
-/// Members forget the same transactions, in whatever order those of one millisecond ended or were restored.
+/// Replicas must purge the same transactions, regardless of the order in which those of one
+/// millisecond ended or were restored.
 class EndedTransactionQueueTest {
 
     @Test

@@ -63,7 +63,7 @@ class RowLocksTest {
         assertThat(machine.nameChars()).isEqualTo(4);
     }
 
-    /// Against a map, with a restore from a snapshot now and then.
+    /// Compares the state machine with a map, and occasionally restores it from a snapshot.
     @Test
     void aRowHasOneOwnerInEveryHistory() {
         SplittableRandom random = new SplittableRandom(7);

@@ -42,7 +42,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// The commands that Seata's transactions need: added branches, updated payloads and sagas.
+/// Tests the commands that Seata transactions need: added branches, updated payloads and sagas.
 class SeataRulesTest {
 
     private static final TransactionPolicy POLICY =

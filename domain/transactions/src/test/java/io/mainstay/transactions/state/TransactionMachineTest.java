@@ -44,7 +44,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// The rules of each mode, as conversations: what is asked for, what branches answer, what is asked for then.
+/// Tests the rules of each mode as a sequence of commands, requested calls and branch responses.
 class TransactionMachineTest {
 
     private static final TransactionPolicy POLICY =
@@ -70,7 +70,7 @@ class TransactionMachineTest {
         return applied.reply();
     }
 
-    /// Takes the next call, which must be this one, and answers it.
+    /// Checks that the next requested call matches, and responds to it.
     private void respond(String branch, BranchOperation op, CallResult result) {
         BranchCall call = Objects.requireNonNull(calls.poll(), "no call was asked for");
         assertThat(call.branch() + " " + call.op()).isEqualTo(branch + " " + op);
@@ -189,7 +189,7 @@ class TransactionMachineTest {
             respond("01", BranchOperation.ACTION, NO_RESPONSE);
             tries++;
             advanceTime(Math.max(0, Math.min(transaction().dueMs() - nowMs, 100_000)));
-            // Also while the next try is under way.
+            // It stays stalled while the retry is in flight.
             assertThat(transaction().isStalled()).isTrue();
         }
         // 1, 2, 4, 8, 8 … seconds, for a minute.
@@ -308,7 +308,7 @@ class TransactionMachineTest {
         assertThat(transaction().status()).isEqualTo(TransactionStatus.SUCCEEDED);
         assertThat(apply(new Finish("g", true, "paid"))).isInstanceOf(Done.class);
         assertThat(apply(new Finish("g", false, ""))).isInstanceOf(Conflict.class);
-        // Whoever asks again hears its result.
+        // A repeated prepare returns the workflow's result.
         assertThat(apply(new Prepare(draft(TransactionMode.WORKFLOW, POLICY)))).isEqualTo(new Done(transaction()));
         assertThat(transaction().reason()).isEqualTo("paid");
         assertThat(machine.nextDueMs()).isEqualTo(Long.MAX_VALUE);
@@ -324,7 +324,8 @@ class TransactionMachineTest {
         advanceTime(1_000);
         respond("00", BranchOperation.CHECK, NO_RESPONSE);
         advanceTime(1_100);
-        // It answers when it has said what came of it; if it has not, it is asked again.
+        // The application should report its result before it responds. If it has not, it is called
+        // again.
         respond("00", BranchOperation.CHECK, CallResult.SUCCESS);
         assertThat(transaction().status()).isEqualTo(TransactionStatus.PREPARED);
         advanceTime(1_100);

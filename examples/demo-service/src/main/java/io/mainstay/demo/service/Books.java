@@ -10,8 +10,8 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// What has been done with which order, once and for all instances: stands for a table with a unique key, in a folder that
-/// they share.
+/// Records each processing step of an order exactly once across all instances. A shared directory
+/// substitutes for a table with a unique key.
 @Component
 @Profile("queue")
 class Books {
@@ -21,7 +21,7 @@ class Books {
         this.folder = folder;
     }
 
-    /// Whether this call was the one that entered it.
+    /// Records the step for the order. Returns false if it was already recorded.
     boolean enter(String what, String order) {
         try {
             Files.createDirectories(folder.resolve(what));

@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Sends an order again until the broker has confirmed it, so it may come twice, and never not at all.
+/// Publishes an order and retries until the broker confirms it, which gives at-least-once delivery.
 @Component
 @Profile("queue")
 class ConfirmedSender {
@@ -25,9 +25,10 @@ class ConfirmedSender {
         this.rabbit = rabbit;
     }
 
-    /// Returns when it is confirmed.
+    /// Returns once the broker has confirmed the order.
     ///
-    /// @throws IllegalStateException if nobody has confirmed it for 30 s; it may be stored or not
+    /// @throws IllegalStateException if there is no confirm within 30 s; the order may or may not
+    ///     be stored
     void send(String key, String order) throws InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!confirmed(key, order)) {
@@ -38,7 +39,7 @@ class ConfirmedSender {
         }
     }
 
-    // The method is to go, and its successor is not in the older line.
+    // `isAck()` is deprecated, but older Spring AMQP versions lack its replacement.
     @SuppressWarnings("removal")
     private boolean confirmed(String key, String order) throws InterruptedException {
         CorrelationData said = new CorrelationData(order);

@@ -6,7 +6,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Bean;
 import org.springframework.web.client.RestClient;
 
-/// The application. Its name (`--spring.application.name`) is the part that it plays.
+/// The application's entry point. `--spring.application.name` selects the service to run.
 @SpringBootApplication
 public class DemoService {
 
@@ -14,8 +14,8 @@ public class DemoService {
         SpringApplication.run(DemoService.class, arguments);
     }
 
-    /// Calls other services by name: `http://payment/...`. Not the default builder, since the Eureka
-    /// client itself takes that one to reach its server.
+    /// A builder for calls by service name, such as `http://payment/...`. It is not the default
+    /// builder, because the Eureka client uses that one to reach its server.
     @Bean(defaultCandidate = false)
     @LoadBalanced
     RestClient.Builder byName() {

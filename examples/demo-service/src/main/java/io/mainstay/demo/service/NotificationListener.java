@@ -5,7 +5,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Profile;
 import org.springframework.stereotype.Component;
 
-/// Tells the customer of each paid order, once.
+/// Notifies the customer once for each paid order.
 @Component
 @Profile("queue")
 @ConditionalOnProperty(name = "spring.application.name", havingValue = "notification")

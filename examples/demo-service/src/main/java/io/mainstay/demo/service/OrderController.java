@@ -12,9 +12,10 @@ import org.springframework.web.client.RestClient;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `POST /orders/{order}`: asks inventory and payment, then notification, each by its service name. One
-/// failed call fails the order; nothing is tried twice, so that the demo counts every failure. With the profile `queue`
-/// only inventory is called; then the order goes to the queue, and is answered when that has it.
+/// Handles `POST /orders/{order}`: calls inventory, payment and notification by service name. One
+/// failed call fails the order; there are no retries, so the demo counts every failure. With the
+/// profile `queue`, it calls only inventory, publishes the order, and responds after the broker's
+/// confirm.
 @RestController
 @ConditionalOnProperty(name = "spring.application.name", havingValue = "order")
 class OrderController {
@@ -29,7 +30,7 @@ class OrderController {
         this.queue = queue.getIfAvailable();
     }
 
-    /// @param by the instances that did the steps, and `queue`
+    /// @param by the instances that performed the steps, and `queue` if the order was published
     record Order(long order, List<String> by) {}
 
     @PostMapping("/orders/{order}")

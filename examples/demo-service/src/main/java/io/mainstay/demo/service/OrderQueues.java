@@ -11,8 +11,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Profile;
 
-/// With the profile `queue` an order goes from order to payment and from there to notification as a message, its number
-/// as a text. Whoever connects first declares this:
+/// Declares the exchange and queues for the profile `queue`. An order travels from order to payment
+/// to notification as a message whose body is the order number. The first service to connect
+/// declares this topology:
 ///
 /// ```
 /// orders --new--> payment

@@ -7,13 +7,14 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.stereotype.Component;
 
-/// Pays the orders of the queue, each once, and tells of them. An order is acknowledged when the news of it is confirmed:
-/// if this process dies before, another one gets the order again, sees whether it is paid, and tells.
+/// Pays each queued order once and publishes a `paid` event. The order is acked only after that
+/// event is confirmed. If this process dies earlier, the order is redelivered to another instance,
+/// which checks whether it is already paid and publishes the event.
 @Component
 @Profile("queue")
 @ConditionalOnProperty(name = "spring.application.name", havingValue = "payment")
 class PaymentListener {
-    /// What a bank takes.
+    /// The simulated latency of a bank.
     private static final long PAYING_MS = 40;
 
     private final Books books;

@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// When this client saw instances come and go: after each fetch of its registry the list is compared
-/// with the one before.
+/// Records when this client saw instances appear and disappear, by comparing the instance list
+/// after each registry fetch with the previous one.
 @Component
 class Sightings {
-    /// So that a demo left running for days does not grow; the oldest go first.
+    /// Bounds the memory of a long-running demo; the oldest entries are dropped first.
     private static final int MAX_SIGHTINGS = 1_000;
 
     /// @param atMs Unix time
     /// @param instance `host:port`
     record Sighting(long atMs, String service, String instance, boolean present) {}
 
-    /// @param now instances that this client would call now, as `service host:port`
+    /// @param now the instances that this client would currently call, as `service host:port`
     record Report(Set<String> now, List<Sighting> history) {}
 
     private final DiscoveryClient discovery;

@@ -3,7 +3,8 @@ package io.mainstay.demo.service;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/// `GET /sightings`: what this service sees of the others, and since when.
+/// Handles `GET /sightings`: the instances that this service currently sees, and the history of
+/// changes.
 @RestController
 class SightingsController {
     private final Sightings sightings;

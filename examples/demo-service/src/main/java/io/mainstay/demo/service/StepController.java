@@ -5,7 +5,8 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/// `POST /steps/{order}`: what inventory, payment and notification do for an order. They say who did it.
+/// Handles `POST /steps/{order}`: the step that inventory, payment or notification performs for an
+/// order. The response names the instance.
 @RestController
 class StepController {
     private final String name;

@@ -1,7 +1,7 @@
-/// A shop's services as a stock Spring Cloud application: nothing of Mainstay is on its class path.
+/// The services of a shop, as a stock Spring Cloud application without Mainstay on its class path.
 ///
-/// One program plays order, inventory, payment or notification, chosen by `spring.application.name`.
-/// Start with [DemoService].
+/// One program runs as order, inventory, payment or notification, selected by
+/// `spring.application.name`. Start with [DemoService].
 @NullMarked
 package io.mainstay.demo.service;
 

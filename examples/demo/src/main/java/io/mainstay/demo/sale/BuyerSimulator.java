@@ -9,8 +9,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// People who all want the same thing at the same moment. Of those who get it one in ten never pays, one tries a card that is refused first, one pays twice at once, and one pays
-/// when it is too late. One in twenty of those who get nothing asks again for a while: what is not paid comes back.
+/// Simulates buyers who all order the same product at the same moment. Of every ten who get an
+/// order, one never pays, one first tries a declined card, one pays twice concurrently, and one
+/// pays too late. One in twenty of those who get nothing retries for a while, because unpaid items
+/// return to the stock.
 final class BuyerSimulator {
 
     private static final long POLL_INTERVAL_MS = 1_000;
@@ -42,12 +44,12 @@ final class BuyerSimulator {
         }
     }
 
-    /// How many know how it ended for them.
+    /// Returns the number of buyers that have a final outcome.
     int finishedCount() {
         return finished.get();
     }
 
-    /// How it ended for how many, by what they were told last.
+    /// Returns the number of buyers per outcome, according to the last response that each received.
     Map<String, Integer> outcomeCounts() {
         Map<String, Integer> counts = new TreeMap<>();
         outcomes.forEach((name, count) -> counts.put(name, count.get()));
@@ -117,7 +119,7 @@ final class BuyerSimulator {
             }
             case 3 -> Thread.sleep(payWithinMs + POLL_INTERVAL_MS);
             default -> {
-                // Pays at once.
+                // Pays immediately.
             }
         }
         for (int i = 0; i < MAX_POLLS; i++) {
@@ -145,7 +147,8 @@ final class BuyerSimulator {
         gateway.post("/payments", buyer, "{\"order\":\"%s\",\"card\":\"%s\"}".formatted(order, card));
     }
 
-    /// @return the state after some looks: that one, or another; empty if there is no such order any more
+    /// @return the state after at most `polls` polls, which may differ from `expected`; empty if
+    ///     the order no longer exists
     private String awaitState(String buyer, String order, String expected, int polls)
             throws InterruptedException {
         String state = "";

@@ -25,7 +25,8 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 
-/// A flash sale: a node, five services on it, thousands of buyers, and SIGKILL in the middle. At the end the databases alone say whether everything is right.
+/// The `mainstay demo sale` command: a flash sale with one node, five services, thousands of
+/// buyers, and SIGKILL midway. The final audit uses only the services' databases.
 @Command(
         name = "mainstay demo sale",
         mixinStandardHelpOptions = true,

@@ -1,6 +1,7 @@
 package io.mainstay.demo.sale;
 
-/// The gateway's routes, as Spring Cloud Gateway takes them. Branches of transactions are reached by the node alone.
+/// The gateway's routes, in Spring Cloud Gateway's format. Transaction branches have no route,
+/// because only the node calls them.
 final class SaleGatewayRoutes {
 
     static final String YAML =

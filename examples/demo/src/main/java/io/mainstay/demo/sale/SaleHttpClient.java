@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The shop as buyers see it, through the gateway. They press the button again when no page comes.
+/// Sends the buyers' requests through the gateway. Retries after transient failures, as a buyer
+/// would.
 final class SaleHttpClient {
 
-    /// So many talk to the gateway at a time.
     private static final int MAX_CONCURRENT_REQUESTS = 128;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -33,15 +33,15 @@ final class SaleHttpClient {
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT_REQUESTS);
     private final AtomicInteger requests = new AtomicInteger();
 
-    /// @param address of the gateway
+    /// @param address the gateway's address
     SaleHttpClient(String address) {
         this.address = address;
     }
 
-    /// @param status of HTTP; 0: none came
+    /// @param status the HTTP status; 0 if there was no response
     record Response(int status, String body) {
 
-        /// A text; empty if there is none.
+        /// Returns a string field of the JSON body, or an empty string if it is absent.
         String field(String name) {
             Matcher fields = FIELD.matcher(body);
             while (fields.find()) {

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The services of the sale, each in a JVM of its own; one that was killed comes back with its port and its database.
+/// Runs the sale's services, each in its own JVM. A killed service restarts with the same port and
+/// database.
 final class SaleServices implements AutoCloseable {
 
     static final List<String> NAMES =
@@ -27,7 +28,7 @@ final class SaleServices implements AutoCloseable {
                     "-XX:TieredStopAtLevel=1",
                     "-Djava.net.preferIPv4Stack=true");
 
-    /// Beside other work on two cores.
+    /// Long enough for a busy machine with two cores.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
     private final Path java;
@@ -37,9 +38,9 @@ final class SaleServices implements AutoCloseable {
     private final Map<String, Integer> ports = new TreeMap<>();
     private final Map<String, JavaProcess> running = new ConcurrentHashMap<>();
 
-    /// @param target build folder of `examples/sale`
-    /// @param directory of databases and logs
-    /// @param extra settings that all of them get
+    /// @param target the build directory of `examples/sale`
+    /// @param directory the directory for databases and logs
+    /// @param extra additional settings for all services
     SaleServices(Path java, Path target, Path directory, NodeProcess node, Map<String, String> extra) {
         this.java = java;
         this.target = target;
@@ -76,7 +77,7 @@ final class SaleServices implements AutoCloseable {
         return "http://127.0.0.1:" + ports.get(name);
     }
 
-    /// Waits until it answers, whatever it says.
+    /// Waits until the service responds with any status.
     void awaitStarted(String name) {
         Conditions.await(
                 name + " to respond",
@@ -98,7 +99,7 @@ final class SaleServices implements AutoCloseable {
         }
     }
 
-    /// All at once, in order, so that their databases are closed.
+    /// Stops all services in parallel and gracefully, so that they close their databases.
     @Override
     public void close() {
         List<Thread> closing =

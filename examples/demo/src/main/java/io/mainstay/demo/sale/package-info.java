@@ -1,4 +1,5 @@
-/// `mainstay demo sale`: a flash sale of the services of `examples/sale`, with many buyers and a few deaths in the middle. Start with [SaleDemo].
+/// `mainstay demo sale`: runs a flash sale on the services of `examples/sale`, with many buyers,
+/// and kills processes midway. Start with [SaleDemo].
 @NullMarked
 package io.mainstay.demo.sale;
 

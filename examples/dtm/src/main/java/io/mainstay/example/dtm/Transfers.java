@@ -10,13 +10,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Moves money between accounts of a bank with dtm's own Java client: every other transfer is a saga, the rest are TCC. It knows nothing of Mainstay but an
-/// address.
+/// Transfers money between the accounts of a bank with dtm's own Java client, alternating between
+/// saga and TCC. Only the server address is specific to Mainstay.
 ///
 /// ```
 /// Transfers <host:port of dtm's API> <address of the bank> <transfers> <threads>
 /// ```
-/// Prints a line for each transfer: its gid, and what the client was told.
+/// Prints one line per transfer: its gid and the outcome that the client saw.
 public final class Transfers {
 
     private static final int ACCOUNTS = 10;
@@ -53,12 +53,12 @@ public final class Transfers {
     }
 
     private static Map<String, Object> order(int number, int account, int amount) {
-        // One in ten goes to an account that is closed.
+        // One transfer in ten goes to a closed account.
         boolean closed = amount > 0 && number % 10 < 2;
         return Map.of("account", closed ? -1 : account % ACCOUNTS, "amount", amount);
     }
 
-    /// A saga names its gid itself, so it may be sent until somebody has taken it.
+    /// The client chooses the saga's gid, so it can safely resubmit until a server accepts it.
     private String saga(String gid, int number) {
         int amount = 1 + number % 7;
         for (int i = 0; i < PATIENCE; i++) {
@@ -75,7 +75,7 @@ public final class Transfers {
         return "given up";
     }
 
-    /// A TCC that fails is not tried again: its reservations are cancelled.
+    /// A failed TCC transaction is not retried; its reservations are cancelled.
     private String tcc(String gid, int number) {
         int amount = 1 + number % 7;
         try {

@@ -1,2 +1,2 @@
-/// Transfers with dtm's Java client. Start with [Transfers].
+/// Money transfers with dtm's Java client. Start with [Transfers].
 package io.mainstay.example.dtm;

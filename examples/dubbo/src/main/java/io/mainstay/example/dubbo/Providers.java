@@ -9,18 +9,20 @@ import org.apache.dubbo.rpc.model.ApplicationModel;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 
-/// Registers a provider with Apache Dubbo's own registry, or tells which there are. It knows nothing of Mainstay but an address.
+/// Registers a provider with Apache Dubbo's own registry client, or watches the list of providers.
+/// Only the server address is specific to Mainstay.
 ///
 /// ```
 /// Providers <host:port of ZooKeeper> provide <name>
 /// Providers <host:port of ZooKeeper> follow
 /// ```
-/// Who follows prints a line with each change: `providers`, and their names in order. Nobody is called: Dubbo does not serve on loopback alone.
+/// `follow` prints one line per change: `providers` and the sorted names. No provider is actually
+/// called, because Dubbo cannot listen on loopback only.
 public final class Providers {
 
     private static final String SERVICE = "com.example.Greeter";
 
-    /// For documentation only: nobody has them.
+    /// These addresses are reserved for documentation, so no host has them.
     private static final String PROVIDER = "dubbo://198.51.100.1:20880/" + SERVICE;
 
     private static final String CONSUMER = "consumer://198.51.100.2/" + SERVICE;
@@ -28,7 +30,7 @@ public final class Providers {
     private Providers() {}
 
     public static void main(String[] args) throws InterruptedException {
-        // On the way to the one that it would choose itself Dubbo fails with a JDK 25.
+        // Dubbo's automatic selection of a JSON library fails on JDK 25.
         System.setProperty("dubbo.json-framework.prefer", "fastjson2");
         ApplicationModel application = ApplicationModel.defaultModel();
         application

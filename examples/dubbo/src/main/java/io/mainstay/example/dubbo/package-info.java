@@ -1,2 +1,3 @@
-/// Apache Dubbo's registry in the tree of a node, as in a ZooKeeper. Start with [io.mainstay.example.dubbo.Providers].
+/// Apache Dubbo's ZooKeeper registry, running against a node. Start with
+/// [io.mainstay.example.dubbo.Providers].
 package io.mainstay.example.dubbo;

@@ -3,7 +3,8 @@ package io.mainstay.peer.gateway;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
-/// Spring Cloud Gateway with nothing of its own: its routes come with `--spring.config.additional-location`.
+/// An uncustomized Spring Cloud Gateway. Pass its routes with
+/// `--spring.config.additional-location`.
 @SpringBootApplication
 public class GatewayPeer {
 

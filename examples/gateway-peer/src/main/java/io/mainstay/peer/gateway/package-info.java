@@ -1,4 +1,5 @@
-/// The real Spring Cloud Gateway, started beside Mainstay with the same route file to compare answers and figures.
+/// The real Spring Cloud Gateway, run next to Mainstay with the same route file to compare
+/// responses and performance. Start with [GatewayPeer].
 @NullMarked
 package io.mainstay.peer.gateway;
 

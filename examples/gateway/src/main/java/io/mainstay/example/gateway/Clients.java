@@ -7,7 +7,8 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/// Clients that find services by name. Only who asks for `@LoadBalanced` gets the builder of `RestClient`: the gateway of this application has addresses already.
+/// HTTP clients that resolve services by name. The `RestClient` builder is injected only with
+/// `@LoadBalanced`, because this application's gateway has already resolved its addresses.
 @Configuration(proxyBeanMethods = false)
 class Clients {
 

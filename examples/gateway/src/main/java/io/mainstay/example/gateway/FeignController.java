@@ -4,7 +4,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/// `POST /feign/{order}`: asks inventory with Feign.
+/// Handles `POST /feign/{order}`: calls inventory with Feign.
 @RestController
 class FeignController {
     private final Inventory inventory;

@@ -4,7 +4,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cloud.openfeign.EnableFeignClients;
 
-/// The application. Its one route is in `application.yml`.
+/// The application's entry point. Its only route is in `application.yml`.
 @SpringBootApplication
 @EnableFeignClients
 public class Gateway {

@@ -4,11 +4,11 @@ import org.springframework.cloud.openfeign.FeignClient;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/// The service `inventory`, whichever instance answers.
+/// A Feign client for any instance of the service `inventory`.
 @FeignClient("inventory")
 interface Inventory {
 
-    /// @param by the instance that did it
+    /// @param by the instance that performed the step
     record Step(long order, String by) {}
 
     @PostMapping("/steps/{order}")

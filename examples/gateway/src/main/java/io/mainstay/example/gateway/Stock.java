@@ -3,7 +3,7 @@ package io.mainstay.example.gateway;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.service.annotation.GetExchange;
 
-/// The service `stock`, as an interface client of Spring.
+/// A Spring interface client for the service `stock`.
 interface Stock {
 
     @GetExchange("http://stock/items/{item}")

@@ -4,7 +4,7 @@ import org.springframework.cloud.openfeign.FeignClient;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 
-/// The service `stock`, as a client of Feign.
+/// A Feign client for the service `stock`.
 @FeignClient("stock")
 interface StockByFeign {
 

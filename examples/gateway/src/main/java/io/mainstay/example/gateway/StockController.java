@@ -11,7 +11,8 @@ import org.springframework.web.client.support.RestClientAdapter;
 import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.service.invoker.HttpServiceProxyFactory;
 
-/// `GET /stock/{client}/{item}`: asks `stock` with each of the clients that Spring has. None of them knows of retries or time-outs: those come from the gateway's route to `stock`.
+/// Handles `GET /stock/{client}/{item}`: calls `stock` with the selected Spring HTTP client. No
+/// client configures retries or timeouts; they come from the gateway's route to `stock`.
 @RestController
 class StockController {
 

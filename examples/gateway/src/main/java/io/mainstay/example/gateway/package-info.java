@@ -1,4 +1,5 @@
-/// Calls the shop's services by name in the two other ways of Spring Cloud: as a gateway (`lb://`) and with Feign; and one service with each client of Spring, under the policy of the node's gateway.
+/// Calls the shop's services by name through Spring Cloud Gateway (`lb://`) and Feign. Also calls
+/// one service with each of Spring's HTTP clients, under the policy of the node's gateway route.
 ///
 /// Start with [Gateway].
 @NullMarked

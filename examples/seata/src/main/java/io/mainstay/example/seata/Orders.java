@@ -4,7 +4,7 @@ import org.apache.seata.spring.annotation.GlobalTransactional;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Service;
 
-/// Takes orders: two local transactions in AT mode and a branch in TCC mode, all or nothing.
+/// Places orders atomically, with two local transactions in AT mode and one branch in TCC mode.
 @Service
 public class Orders {
 
@@ -18,7 +18,7 @@ public class Orders {
         this.points = points;
     }
 
-    /// Every fourth order fails at its end, when everything is done.
+    /// Every fourth order fails at the very end, after all its work is done.
     @GlobalTransactional(name = "order", timeoutMills = 20_000)
     public void take(int order) {
         database.update("update stock set amount = amount - 1 where id = ?", order % ITEMS);

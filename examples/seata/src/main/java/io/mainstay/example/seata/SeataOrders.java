@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/// Takes `--orders=N` orders, numbered from `--first=N` on, with `--threads=N` at a time, and prints a line for each. Then it says `that was all`, and takes part in the end of
-/// transactions until its input ends.
+/// Places `--orders=N` orders, numbered from `--first=N`, on `--threads=N` threads, and prints one
+/// line for each. It then prints `that was all`, and keeps handling the second phase of
+/// transactions until standard input is closed.
 @SpringBootApplication
 public class SeataOrders {
 
@@ -46,7 +47,7 @@ public class SeataOrders {
             clerks.awaitTermination(1, TimeUnit.HOURS);
             System.out.println("that was all");
             while (System.in.read() >= 0) {
-                // Somebody presses keys.
+                // Discard the input.
             }
         };
     }
@@ -58,7 +59,7 @@ public class SeataOrders {
         } catch (IllegalStateException refused) {
             return "refused";
         } catch (RuntimeException failed) {
-            // Its server may be away for a moment.
+            // The Seata server may be temporarily down.
             LockSupport.parkNanos(PAUSE_NANOS);
             return "failed: " + failed;
         }

@@ -6,7 +6,8 @@ import org.springframework.boot.autoconfigure.jdbc.DataSourceProperties;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
-/// Notes for each transaction how often its points were confirmed and cancelled. Over connections of its own, which Seata's data source knows nothing of, as if it were another service.
+/// Counts the confirms and cancels of each transaction's points. Uses its own connections,
+/// bypassing Seata's data source, as a separate service would.
 @Component
 public class StoredPoints implements Points {
 
@@ -18,7 +19,7 @@ public class StoredPoints implements Points {
         database = new JdbcTemplate(source.initializeDataSourceBuilder().build());
     }
 
-    /// Fails if it comes after its own cancellation.
+    /// Fails if the branch has already been cancelled.
     @Override
     public boolean reserve(BusinessActionContext context, int order) {
         return insert(RootContext.getXID(), order, 0);
@@ -29,7 +30,8 @@ public class StoredPoints implements Points {
         return count("confirmed", context.getXid());
     }
 
-    /// Also where nothing was reserved: its application may have ended in between.
+    /// Also succeeds if nothing was reserved, because the application may have exited before the
+    /// reservation.
     @Override
     public boolean cancel(BusinessActionContext context) {
         return count("cancelled", context.getXid()) || insert(context.getXid(), NO_ORDER, 1);

@@ -1,2 +1,2 @@
-/// Orders with Seata's Spring Boot starter, as it is published. Start with [SeataOrders].
+/// Orders with Seata's unmodified Spring Boot starter. Start with [SeataOrders].
 package io.mainstay.example.seata;

@@ -17,12 +17,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Begins and commits global transactions with `--branches=N` branches each by `--threads=N`, for `--warm-up=SECONDS` and then for `--seconds=SECONDS`.
+/// Begins and commits global transactions of `--branches=N` branches on `--threads=N` threads,
+/// first for `--warm-up=SECONDS` and then for `--seconds=SECONDS`.
 ///
-/// Prints `begin` when it counts, and `end COUNT FAILED MEDIAN_US P99_US CONFIRMED_BRANCHES`.
+/// Prints `begin` when the measurement starts, and then `end COUNT FAILED MEDIAN_US P99_US
+/// CONFIRMED_BRANCHES`.
 @SpringBootConfiguration
 @EnableAutoConfiguration(exclude = DataSourceAutoConfiguration.class)
-// Seata does not look at beans that a method makes.
+// Seata does not scan beans created by `@Bean` methods.
 @Import(NothingDone.class)
 public class EmptyTransactions {
 
@@ -56,7 +58,7 @@ public class EmptyTransactions {
         };
     }
 
-    /// How long each took, and how many did not succeed.
+    /// The latency of each transaction, and the number of failures.
     private static final class Counts {
         private final List<Long> micros = new ArrayList<>();
         private long failed;

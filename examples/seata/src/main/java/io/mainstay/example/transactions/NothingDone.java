@@ -4,7 +4,7 @@ import org.apache.seata.rm.tcc.api.BusinessActionContext;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/// Says yes to everything.
+/// A TCC branch whose operations always succeed.
 public class NothingDone implements Nothing {
 
     /// Branches that the coordinator has confirmed.

@@ -1,2 +1,3 @@
-/// Transactions without work, as many as a server takes. Start with [EmptyTransactions].
+/// A load generator that runs empty transactions as fast as the server accepts them. Start with
+/// [EmptyTransactions].
 package io.mainstay.example.transactions;

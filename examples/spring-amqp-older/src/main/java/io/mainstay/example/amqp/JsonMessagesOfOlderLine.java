@@ -5,7 +5,8 @@ import org.springframework.amqp.support.converter.MessageConverter;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/// Bodies are JSON, in both directions. Jackson changed its major version, and with it this class.
+/// Converts message bodies to and from JSON with Jackson 2, for the older Spring AMQP version. The
+/// converter class differs between Jackson's major versions.
 @Configuration
 class JsonMessagesOfOlderLine {
     @Bean

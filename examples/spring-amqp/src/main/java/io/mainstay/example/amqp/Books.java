@@ -9,8 +9,9 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// What has been done, once and for all instances: stands for a table with a unique key, in a folder that they share.
-/// A broker delivers at least once; with this a second delivery of the same order does nothing.
+/// Records each processing step exactly once across all instances. A shared directory substitutes
+/// for a table with a unique key. The broker delivers at least once, and this record makes a
+/// redelivered order a no-op.
 @Component
 class Books {
     private final Path folder;
@@ -19,7 +20,7 @@ class Books {
         this.folder = folder;
     }
 
-    /// Whether this call was the one that entered it.
+    /// Records the step for the order. Returns false if it was already recorded.
     boolean enter(String what, String order) {
         try {
             Files.createDirectories(folder.resolve(what));

@@ -5,7 +5,7 @@ import org.springframework.amqp.support.converter.MessageConverter;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/// Bodies are JSON, in both directions.
+/// Converts message bodies to and from JSON.
 @Configuration
 class JsonMessages {
     @Bean

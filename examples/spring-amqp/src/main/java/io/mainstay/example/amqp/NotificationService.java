@@ -16,7 +16,8 @@ import org.springframework.stereotype.Component;
 
 import java.io.IOException;
 
-/// Hears what was paid and acknowledges each by hand; a container that calls it on the client's own threads.
+/// Consumes paid orders with manual acks. A direct container calls it on the AMQP client's own
+/// threads.
 @Component
 @Profile("notification")
 class NotificationService {

@@ -1,16 +1,16 @@
 package io.mainstay.example.amqp;
 
-/// How an order travels, as JSON.
+/// The JSON body of an order message.
 ///
-/// @param id the same however often it is sent
-/// @param kind what becomes of its payment
+/// @param id stays the same when the order is resent
+/// @param kind determines the outcome of its payment
 record Order(String id, Kind kind) {
 
     enum Kind {
         PLAIN,
-        /// Fails twice and then goes through.
+        /// Fails twice and then succeeds.
         FLAKY,
-        /// Fails always.
+        /// Always fails.
         POISON
     }
 }

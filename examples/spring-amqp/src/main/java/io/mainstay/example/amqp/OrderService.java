@@ -17,7 +17,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Sends orders of every kind, each again until the broker has confirmed it, says how far it is, and ends.
+/// Publishes orders of every kind, retries each until the broker confirms it, prints the progress,
+/// and exits.
 @Component
 @Profile("order")
 class OrderService implements ApplicationRunner {
@@ -40,8 +41,8 @@ class OrderService implements ApplicationRunner {
             @Value("${orders.delay-ms}") int delayMs,
             @Value("${orders.delayed-exchange}") boolean delayedExchange) {
         this.rabbit = rabbit;
-        // What comes back is read where the order was sent; without a callback each is a warning in
-        // the log.
+        // Returned messages are checked by the sending code. Without a callback, each return would
+        // log a warning.
         this.rabbit.setReturnsCallback(returned -> {});
         this.name = name;
         this.count = count;
@@ -50,7 +51,7 @@ class OrderService implements ApplicationRunner {
         this.delayedExchange = delayedExchange;
     }
 
-    /// An order on its way, and what the broker says of it.
+    /// An order in flight, and the broker's confirm or return for it.
     private record Sending(
             String exchange,
             String key,
@@ -143,14 +144,14 @@ class OrderService implements ApplicationRunner {
                     sending.with(),
                     sending.said());
         } catch (AmqpException e) {
-            // The broker is away; nobody will say anything about this one.
+            // The broker is down, so no confirm will arrive for this order.
             sending.said().getFuture().completeExceptionally(e);
         }
     }
 
-    /// An order that is nacked, or whose connection is lost, may still be stored: sent again it comes twice, and has the
-    /// same id.
-    // The method is to go, and its successor is not in the older line.
+    /// An order that is nacked, or whose connection is lost, may still have been stored. Resending
+    /// it then creates a duplicate with the same id.
+    // `isAck()` is deprecated, but older Spring AMQP versions lack its replacement.
     @SuppressWarnings("removal")
     private static boolean confirmed(Sending sending) throws InterruptedException {
         try {
@@ -166,12 +167,13 @@ class OrderService implements ApplicationRunner {
         }
     }
 
-    /// The key of a message that no queue takes, as it came back.
+    /// Publishes an unroutable message and returns the routing key with which the broker returned
+    /// it.
     private String unroutable() throws Exception {
         CorrelationData said = new CorrelationData(name + "-lost");
         rabbit.convertAndSend(
                 Topology.ORDERS, "nobody", new Order(name + "-lost", Order.Kind.PLAIN), said);
-        // It comes back before it is confirmed.
+        // The return arrives before the confirm.
         said.getFuture().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         return said.getReturned() == null ? "nothing" : said.getReturned().getRoutingKey();
     }

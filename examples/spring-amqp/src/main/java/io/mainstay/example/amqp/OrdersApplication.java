@@ -5,8 +5,8 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Profiles;
 
-/// The application. Its profiles (`--spring.profiles.active`) are the parts that it plays: `order`, `payment`,
-/// `notification`. It ends by itself only if it just orders.
+/// The application's entry point. Its profiles (`--spring.profiles.active`) select the services to
+/// run: `order`, `payment`, `notification`. It exits by itself only if `order` is the only one.
 @SpringBootApplication
 public class OrdersApplication {
 
@@ -14,7 +14,7 @@ public class OrdersApplication {
         ConfigurableApplicationContext context =
                 SpringApplication.run(OrdersApplication.class, arguments);
         if (!context.getEnvironment().acceptsProfiles(Profiles.of("payment | notification"))) {
-            // The threads of the broker's client would keep the JVM.
+            // The AMQP client's threads would keep the JVM alive.
             System.exit(SpringApplication.exit(context));
         }
     }

@@ -18,11 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Takes orders, one of several instances each, and tells of each that is paid. Says on a line each what it did.
+/// Consumes orders, competing with other instances, and publishes an event for each paid order.
+/// Prints one line per action.
 ///
-/// The container acknowledges an order in the transaction in which the news of it is published: both are done or none.
-/// An exception is tried again (`application.yml`); after the last try the order is rejected and goes where the dead
-/// letters of its queue go.
+/// The container acks an order in the same transaction that publishes its event, so both happen or
+/// neither does. A failed order is retried (see `application.yml`). After the last attempt it is
+/// rejected and dead-lettered.
 @Component
 @Profile("payment")
 class PaymentService {
@@ -56,7 +57,7 @@ class PaymentService {
             case PLAIN -> {}
         }
         System.out.println((books.enter("paid", order.id()) ? "paid " : "again ") + order.id());
-        // Whoever paid may have died before this.
+        // Publish even for a duplicate: the instance that paid may have died before this line.
         transacted.convertAndSend(Topology.ORDERS, Topology.PAID, order);
     }
 
@@ -65,7 +66,7 @@ class PaymentService {
         return new IllegalStateException(why);
     }
 
-    /// Of the orders that nobody could pay.
+    /// Consumes the dead-lettered orders that could not be paid.
     @RabbitListener(queues = Topology.DEAD)
     public void bury(Order order, @Header("x-death") List<Map<String, ?>> deaths) {
         Map<String, ?> death = deaths.get(0);
@@ -73,7 +74,7 @@ class PaymentService {
                 "dead " + order.id() + " " + death.get("reason") + " from " + death.get("queue"));
     }
 
-    /// An answer to whoever asks, by way of the direct reply-to.
+    /// Responds to an RPC request through direct reply-to.
     @RabbitListener(queues = Topology.QUOTE)
     public String quote(String name) {
         return name + " pays 42";
@@ -86,7 +87,7 @@ class PaymentService {
         ContainerCustomizer<SimpleMessageListenerContainer> transactions() {
             return container -> {
                 container.setChannelTransacted(true);
-                // How long after a lost connection.
+                // The reconnect delay after a lost connection.
                 container.setRecoveryInterval(1_000);
             };
         }

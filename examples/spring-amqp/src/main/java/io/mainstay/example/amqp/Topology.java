@@ -15,13 +15,14 @@ import org.springframework.context.annotation.Configuration;
 
 import java.util.Map;
 
-/// What `RabbitAdmin` declares at the broker, by whoever connects first.
+/// The exchanges, queues and bindings. The `RabbitAdmin` of the first service to connect declares
+/// them.
 ///
 /// ```
-/// orders (topic) --new---> payment --tries used up--> orders.dead --> payment.dead
+/// orders (topic) --new---> payment --retries exhausted--> orders.dead --> payment.dead
 ///          ^     --paid--> notification
 ///          |
-/// payment.later: each message waits for its own time to live, then goes on as a dead letter with the key new
+/// payment.later: each message waits for its own TTL, then is dead-lettered with the routing key new
 /// ```
 @Configuration
 class Topology {
@@ -67,7 +68,7 @@ class Topology {
         return new Declarables(letters, dead, BindingBuilder.bind(dead).to(letters).with(NEW));
     }
 
-    /// RabbitMQ's plug-in for delays: each message waits as long as its header `x-delay` says.
+    /// Uses RabbitMQ's delayed message plugin: each message is delayed by its `x-delay` header.
     @Bean
     @ConditionalOnProperty("orders.delayed-exchange")
     Declarables delayedOrders() {

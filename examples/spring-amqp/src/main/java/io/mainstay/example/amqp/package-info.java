@@ -1,7 +1,7 @@
-/// Orders over stock Spring AMQP: nothing of Mainstay is on the class path.
+/// Order processing with stock Spring AMQP, without Mainstay on the class path.
 ///
-/// One program plays order, payment or notification, chosen by its profiles. Start with [OrdersApplication]; what is
-/// declared at the broker is in [Topology].
+/// One program runs as order, payment or notification, selected by its profiles. Start with
+/// [OrdersApplication]; [Topology] declares the exchanges and queues.
 @NullMarked
 package io.mainstay.example.amqp;
 

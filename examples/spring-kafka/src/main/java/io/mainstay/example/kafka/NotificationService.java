@@ -5,7 +5,8 @@ import org.springframework.context.annotation.Profile;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.stereotype.Component;
 
-/// Reads what was paid: records of transactions that were given up never come here (`isolation-level` in `application.yml`).
+/// Consumes paid orders. Records of aborted transactions are never delivered here (see
+/// `isolation-level` in `application.yml`).
 @Component
 @Profile("notification")
 class NotificationService {

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Sends orders, one of which nobody can pay, says how far it is, and ends. The producer numbers its records, so each is stored once however often it is
-/// sent.
+/// Produces orders, including one that cannot be paid, prints the progress, and exits. The producer
+/// is idempotent, so each record is stored once despite retries.
 @Component
 @Profile("order")
 class OrderService implements ApplicationRunner {

@@ -9,8 +9,8 @@ import org.springframework.core.env.Profiles;
 import org.springframework.kafka.config.TopicBuilder;
 import org.springframework.kafka.core.KafkaAdmin.NewTopics;
 
-/// The application. Its profiles (`--spring.profiles.active`) are the parts that it plays: `order`, `payment`,
-/// `notification`. It ends by itself only if it just orders.
+/// The application's entry point. Its profiles (`--spring.profiles.active`) select the services to
+/// run: `order`, `payment`, `notification`. It exits by itself only if `order` is the only one.
 @SpringBootApplication
 public class OrdersApplication {
 
@@ -28,7 +28,7 @@ public class OrdersApplication {
         }
     }
 
-    /// Made by Spring's admin client at the start, if they are not there.
+    /// Spring's admin client creates these topics at startup if they do not exist.
     @Bean
     NewTopics topics() {
         return new NewTopics(topic(ORDERS), topic(PAID), topic(DEAD));

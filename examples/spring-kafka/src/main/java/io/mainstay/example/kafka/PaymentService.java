@@ -15,8 +15,9 @@ import org.springframework.kafka.listener.DefaultAfterRollbackProcessor;
 import org.springframework.stereotype.Component;
 import org.springframework.util.backoff.FixedBackOff;
 
-/// Takes orders, one of several instances each, and tells of each that is paid. An order is read, and the news of it is written, in one transaction: both are
-/// done or none, whoever dies in the middle. What fails three times goes to a topic of its own.
+/// Consumes orders in a consumer group, and produces an event for each paid order. Consuming and
+/// producing share one transaction, so both happen or neither does, even after a crash. An order
+/// that fails three times goes to a dead letter topic.
 @Component
 @Profile("payment")
 class PaymentService {
@@ -55,7 +56,7 @@ class PaymentService {
     @Profile("payment")
     static class Failures {
 
-        /// Spring Boot gives it to the listeners.
+        /// Spring Boot applies this bean to the listener containers.
         @Bean
         AfterRollbackProcessor<Object, Object> failures(KafkaTemplate<String, String> kafka) {
             DeadLetterPublishingRecoverer grave =

@@ -1,6 +1,7 @@
-/// Orders over stock Spring Kafka: nothing of Mainstay is on the class path.
+/// Order processing with stock Spring Kafka, without Mainstay on the class path.
 ///
-/// One program plays order, payment or notification, chosen by its profiles. Start with [OrdersApplication].
+/// One program runs as order, payment or notification, selected by its profiles. Start with
+/// [OrdersApplication].
 @NullMarked
 package io.mainstay.example.kafka;
 

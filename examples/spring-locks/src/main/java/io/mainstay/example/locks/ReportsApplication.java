@@ -17,13 +17,14 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Several of these write reports: one at a time, and one of them is their leader. Each says on lines of its own what happens:
+/// Several instances write reports under a lock, and elect one of them as leader. Each prints one
+/// line per event:
 ///
 /// ```
-/// leads                it is the leader from now on
-/// follows              it is the leader no more
-/// wrote <token>        it had the lock for a report, with that token
-/// clash <token>        somebody else wrote at the same time, which the lock forbids
+/// leads                this instance became the leader
+/// follows              this instance lost leadership
+/// wrote <token>        it wrote a report under the lock, with this fencing token
+/// clash <token>        another instance wrote at the same time, which the lock must prevent
 /// ```
 @SpringBootApplication
 public class ReportsApplication {
@@ -51,7 +52,7 @@ public class ReportsApplication {
         };
     }
 
-    /// @param page where the report is written; it is there while somebody writes
+    /// @param page the report file, which exists only while an instance is writing
     @Bean
     ApplicationRunner reports(MainstayLockRegistry locks, @Value("${reports.page}") Path page) {
         return arguments -> {

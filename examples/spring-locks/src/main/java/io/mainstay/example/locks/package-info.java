@@ -1,2 +1,3 @@
-/// Locks and an election by Spring Integration's own types, kept by a node. Start with [io.mainstay.example.locks.ReportsApplication].
+/// Distributed locks and leader election through Spring Integration's own types, backed by a node.
+/// Start with [io.mainstay.example.locks.ReportsApplication].
 package io.mainstay.example.locks;

@@ -9,13 +9,13 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.stereotype.Service;
 
-/// Tells customers, once each time.
+/// Notifies customers, once per event.
 @Service
 public class Notifications {
 
     static final String QUEUE = "notifications";
 
-    /// @param charges 1: paid, -1: paid back
+    /// @param charges 1 for a charge, -1 for a refund
     public record Told(Order order, int charges) {}
 
     private final JdbcTemplate jdbc;

@@ -1,4 +1,4 @@
 package io.mainstay.example.saga;
 
-/// @param cents to pay
+/// @param cents the amount to pay
 public record Order(int id, String customer, long cents) {}

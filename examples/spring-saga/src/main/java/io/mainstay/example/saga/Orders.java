@@ -4,7 +4,7 @@ import io.mainstay.transactions.spring.Saga;
 
 import org.springframework.stereotype.Service;
 
-/// Takes orders: all of an order happens, or nothing.
+/// Places orders. Each order completes entirely or is compensated.
 @Service
 public class Orders {
 
@@ -16,7 +16,7 @@ public class Orders {
         this.payments = payments;
     }
 
-    /// One customer in seven changes her mind when everything is done.
+    /// One customer in seven cancels after all steps are done.
     @Saga(timeoutSeconds = 5)
     public void order(Order order) {
         stock.take(order);

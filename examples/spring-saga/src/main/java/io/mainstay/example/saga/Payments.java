@@ -6,7 +6,7 @@ import io.mainstay.transactions.spring.OutboxTemplate;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Service;
 
-/// What customers have paid.
+/// Records the customers' payments.
 @Service
 public class Payments {
 
@@ -18,7 +18,7 @@ public class Payments {
         this.outbox = outbox;
     }
 
-    /// One card in five is refused.
+    /// One card in five is declined.
     @Compensate("refund")
     public void charge(Order order) {
         jdbc.update("insert into paid values (?, ?)", order.id(), order.cents());

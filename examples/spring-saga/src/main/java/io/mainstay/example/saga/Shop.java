@@ -11,7 +11,8 @@ import org.springframework.web.bind.annotation.RestController;
 
 import java.util.Map;
 
-/// Takes the orders `--first` to `--last` and then waits for what is left to be undone.
+/// Places the orders `--first` to `--last`, then keeps running to handle the remaining
+/// compensations.
 @SpringBootApplication
 @RestController
 public class Shop {
@@ -50,7 +51,7 @@ public class Shop {
         return found == null ? 0 : found;
     }
 
-    /// What must fit together.
+    /// Returns the totals that must be consistent with each other.
     @GetMapping("/books")
     Map<String, Integer> books() {
         return Map.of(

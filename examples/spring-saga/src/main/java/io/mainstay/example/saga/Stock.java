@@ -5,7 +5,7 @@ import io.mainstay.transactions.spring.Compensate;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Service;
 
-/// What there is to sell.
+/// Manages the items in stock.
 @Service
 public class Stock {
 

@@ -1,4 +1,5 @@
-/// A shop whose orders are sagas: stock and payment are undone together, and customers are told through an outbox.
+/// A shop whose orders are sagas: stock and payment are compensated together, and customers are
+/// notified through an outbox. Start with [Orders].
 @NullMarked
 package io.mainstay.example.saga;
 

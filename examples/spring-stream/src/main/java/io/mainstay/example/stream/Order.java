@@ -1,6 +1,6 @@
 package io.mainstay.example.stream;
 
-/// How an order travels, as JSON.
+/// The JSON body of an order message.
 ///
-/// @param failures how often its payment fails before it goes through
+/// @param failures the number of times that its payment fails before it succeeds
 record Order(String id, String customer, int failures) {}

@@ -14,7 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Sends orders of several customers, says when the broker has confirmed all of them, and ends.
+/// Publishes orders of several customers, prints a line once the broker has confirmed all of them,
+/// and exits.
 @Component
 @Profile("order")
 class OrderService implements ApplicationRunner {
@@ -30,7 +31,7 @@ class OrderService implements ApplicationRunner {
         this.count = count;
     }
 
-    // The method is to go, and its successor is not in the older line.
+    // `isAck()` is deprecated, but older Spring AMQP versions lack its replacement.
     @SuppressWarnings("removal")
     @Override
     public void run(ApplicationArguments arguments) throws Exception {

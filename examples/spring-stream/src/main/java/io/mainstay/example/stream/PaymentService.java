@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Takes orders, one of several instances each, and hands what is paid on to shipping, where one instance has all
-/// orders of a customer. Says on a line each what it did.
+/// Consumes orders, competing with other instances, and forwards paid orders to shipping, which is
+/// partitioned by customer. Prints one line per action.
 @Configuration
 @Profile("payment")
 class PaymentService {
@@ -38,19 +38,20 @@ class PaymentService {
         };
     }
 
-    /// Of each partition one instance is the only consumer.
+    /// Each partition has exactly one consuming instance.
     @Bean
     Consumer<Order> ship() {
         return order -> System.out.println("shipped " + order.id() + " " + order.customer());
     }
 
-    /// Without a group, so that each instance has a copy of every order.
+    /// Has no consumer group, so each instance receives every order.
     @Bean
     Consumer<Order> audit() {
         return order -> System.out.println("audited " + order.id());
     }
 
-    /// Of the orders whose tries are used up: the binder's dead letter queue, read as any queue is.
+    /// Consumes the orders whose retries are exhausted. The binder's dead letter queue is read like
+    /// any other queue.
     @RabbitListener(queues = "${orders.dead-letters}")
     public void bury(byte[] order, @Header("x-original-exchange") String exchange) {
         System.out.println(

@@ -5,8 +5,8 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Profiles;
 
-/// The application. Its profile (`--spring.profiles.active`) is the part that it plays: `order`, which ends by itself,
-/// or `payment`.
+/// The application's entry point. Its profile (`--spring.profiles.active`) selects the service to
+/// run: `order`, which exits by itself, or `payment`.
 @SpringBootApplication
 public class StreamApplication {
 
@@ -14,7 +14,7 @@ public class StreamApplication {
         ConfigurableApplicationContext context =
                 SpringApplication.run(StreamApplication.class, arguments);
         if (context.getEnvironment().acceptsProfiles(Profiles.of("order"))) {
-            // The threads of the broker's client would keep the JVM.
+            // The AMQP client's threads would keep the JVM alive.
             System.exit(SpringApplication.exit(context));
         }
     }

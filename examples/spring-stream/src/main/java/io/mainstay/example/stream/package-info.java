@@ -1,7 +1,8 @@
-/// Orders over stock Spring Cloud Stream with the binder for RabbitMQ: nothing of Mainstay is on the class path.
+/// Order processing with stock Spring Cloud Stream and its RabbitMQ binder, without Mainstay on the
+/// class path.
 ///
-/// One program plays order or payment, chosen by its profile. Start with [StreamApplication]; destinations, groups and
-/// partitions are in `application.yml`.
+/// One program runs as order or payment, selected by its profile. Start with [StreamApplication];
+/// destinations, groups and partitions are in `application.yml`.
 @NullMarked
 package io.mainstay.example.stream;
 

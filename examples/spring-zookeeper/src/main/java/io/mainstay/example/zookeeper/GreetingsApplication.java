@@ -10,10 +10,11 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 import java.util.stream.Collectors;
 
-/// Registers itself, and has a greeting that is configured for all who bear its name. It says on lines of their own what it sees, each time that it changes:
+/// Registers itself and reads a greeting from the configuration shared by all applications with its
+/// name. Prints a line whenever one of these changes:
 ///
 /// ```
-/// instances <ports>    of all applications of its name, in order
+/// instances <ports>    the sorted ports of all applications with its name
 /// greeting <text>      the property `greeting`
 /// ```
 @SpringBootApplication

@@ -1,2 +1,3 @@
-/// An application of Spring Cloud ZooKeeper that knows nothing of Mainstay but an address. Start with [io.mainstay.example.zookeeper.GreetingsApplication].
+/// A Spring Cloud ZooKeeper application in which only the server address is specific to Mainstay.
+/// Start with [io.mainstay.example.zookeeper.GreetingsApplication].
 package io.mainstay.example.zookeeper;

@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Delivery tags of one channel: acknowledged, refused, recovered. Event loop only, but for the numbers whose names end in `Now`.
+/// Assigns the delivery tags of one channel and handles ack, nack, reject and recover. Confined to
+/// the event loop, except for [#unackedCount] and [#ackedCount].
 final class AmqpAckHandler {
 
     private final AmqpChannel channel;
@@ -27,15 +28,15 @@ final class AmqpAckHandler {
     private final SingleWriterCounter acked = new SingleWriterCounter();
     private final Set<ChannelConsumer> affectedConsumers = new LinkedHashSet<>();
 
-    /// What `basic.get` brought and is to be settled together, by the queue's id.
+    /// Messages fetched with `basic.get` that are settled in one batch, by queue id.
     private final Map<Long, GetBatch> getBatches = new LinkedHashMap<>();
 
     private record GetBatch(QueueView queue, List<Long> sequences) {}
 
-    /// `null`: nothing is traced.
+    /// `null` if tracing is disabled.
     private final @Nullable DeliverySpans spans;
 
-    /// The stream of a delivery that was settled otherwise than by an acknowledgement.
+    /// The stream of a delivery that was rejected or requeued instead of acked.
     private @Nullable QueueView nackedStream;
 
     AmqpAckHandler(AmqpChannel channel, TransactionMethods transactions) {
@@ -45,38 +46,38 @@ final class AmqpAckHandler {
         this.spans = traces == null ? null : new DeliverySpans(traces);
     }
 
-    /// A delivery leaves under that tag.
+    /// Starts the span of an outgoing delivery.
     ///
     /// @param method see [MessageSpanFactory#startDelivery]
-    /// @param autoAck it is settled already
+    /// @param autoAck whether the delivery is already settled
     void traceDelivery(QueueView queue, Delivery delivery, String method, long tag, boolean autoAck) {
         if (spans != null) {
             spans.onDelivered(queue, delivery, method, tag, autoAck);
         }
     }
 
-    /// A settle of a transaction is committed.
+    /// Ends the span of a delivery whose transactional settlement was committed.
     void traceCommittedSettlement(long tag, Settlement settlement) {
         if (spans != null) {
             spans.onSettled(tag, settlement);
         }
     }
 
-    /// The channel ends.
+    /// Ends the open spans when the channel closes.
     void close() {
         if (spans != null) {
             spans.onChannelClosed();
         }
     }
 
-    /// The tag of a delivery that the client will settle.
+    /// Registers a delivery that the client must settle and returns its tag.
     long addUnacked(Object source, long sequence) {
         long tag = table.add(source, sequence);
         unacked.set(table.count());
         return tag;
     }
 
-    /// The tag of a delivery that is settled already.
+    /// Returns a tag for a delivery that is already settled.
     long nextAutoAckTag() {
         return table.skipTag();
     }
@@ -87,7 +88,8 @@ final class AmqpAckHandler {
         acked.add(before - table.count());
     }
 
-    /// A stream keeps what it has delivered, and gives it to no reader twice: there this only makes room, as in RabbitMQ 4.
+    /// On a stream, a nack only frees prefetch capacity, as in RabbitMQ 4. A stream retains
+    /// delivered messages and never redelivers to the same reader.
     void nack(long tag, boolean multiple, boolean requeue) throws AmqpException {
         settle(tag, multiple, requeue ? Settlement.REQUEUE : Settlement.REJECT);
     }
@@ -144,8 +146,8 @@ final class AmqpAckHandler {
             hasWaiters |= consumer.releaseWindow();
         }
         if (hasWaiters) {
-            // Before the queues hear of it: the one that is settled would take the room first,
-            // always.
+            // Wake the consumers before the queues see the settlement. Otherwise the settled
+            // consumer would always take the freed capacity first.
             channel.onWindowOpened();
         }
         for (ChannelConsumer consumer : affectedConsumers) {
@@ -187,7 +189,7 @@ final class AmqpAckHandler {
         return consumer.queue().type() == QueueView.Type.STREAM;
     }
 
-    /// Everything that is unsettled goes back to its queue.
+    /// Requeues all unacked deliveries.
     void requeueAll() {
         try {
             settleNow(0, true, Settlement.REQUEUE);
@@ -196,7 +198,8 @@ final class AmqpAckHandler {
         }
     }
 
-    /// Settles of a transaction that was rolled back can be made again. The latest first.
+    /// Makes a delivery unacked again after a transaction rollback. Restore the most recent one
+    /// first.
     void restore(long tag, Object source, long sequence) {
         table.restore(tag, source, sequence);
         unacked.set(table.count());

@@ -13,13 +13,15 @@ import io.mainstay.messaging.api.TopologyView.Operation;
 
 import org.jspecify.annotations.Nullable;
 
-/// What the user of a connection may do in its virtual host: asked of the present topology and the present users each time, so that a change of permissions,
-/// of a role or of tags counts at once. Event loop only.
+/// Checks the permissions of a connection's user in its virtual host. Every check uses the current
+/// topology and users, so changes to permissions, roles or tags take effect immediately. Confined
+/// to the event loop.
 ///
-/// Everything on a node without users. An ADMIN may do everything in a virtual host where it has no permission of its own.
+/// A node without users allows everything. An ADMIN has full access to any virtual host where it
+/// has no explicit permission entry.
 final class AmqpAuthorizer {
 
-    /// RabbitMQ's name of the default exchange where permissions look at it.
+    /// The name that RabbitMQ uses for the default exchange in permission checks.
     private static final String DEFAULT_EXCHANGE = "amq.default";
 
     private final Topology topology;
@@ -27,16 +29,16 @@ final class AmqpAuthorizer {
     private final ClientPrincipal loginUser;
     private final String vhost;
 
-    /// Of the users that are looked at below.
+    /// The revision of the user database that the fields below were read from.
     private long revision = -1;
 
-    /// Who the user is now, `null`: removed.
+    /// The current state of the user, or `null` if it was deleted.
     private @Nullable ClientPrincipal user;
 
-    /// Whether there are no users.
+    /// Whether the node has no users.
     private boolean authDisabled;
 
-    /// @param loginUser who opened the connection
+    /// @param loginUser the user that opened the connection
     AmqpAuthorizer(Topology topology, Authenticator users, ClientPrincipal loginUser, String vhost) {
         this.topology = topology;
         this.users = users;
@@ -58,13 +60,13 @@ final class AmqpAuthorizer {
         return currentUser() != null;
     }
 
-    /// Whether the user may publish in the name of others.
+    /// Whether the user may publish with another user's `user_id`.
     boolean canImpersonate() {
         ClientPrincipal current = currentUser();
         return current != null && current.tags().contains(UserTags.IMPERSONATOR);
     }
 
-    /// Whether the user may open the virtual host at all.
+    /// Whether the user may open the virtual host.
     boolean canConnect() {
         TopologyView view = topology.view();
         return hasFullAccess(view)
@@ -90,7 +92,7 @@ final class AmqpAuthorizer {
         }
     }
 
-    /// Topic permissions: of topic exchanges only.
+    /// Checks topic permissions, which apply to topic exchanges only.
     void checkTopic(Operation operation, ExchangeView exchange, String routingKey) throws AmqpException {
         if (exchange.routing() != ExchangeView.Routing.TOPIC) {
             return;

@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 
-/// One channel: carries out its methods one after the other. Event loop only, but for [#info].
+/// An AMQP channel, which executes its methods in order. Confined to the event loop, except for
+/// [#info].
 ///
-/// A method that waits for messaging makes the later ones wait in the inbox. Publishes do not wait
-/// for each other; what could see them ([AmqpCommand#waitsForPublishes]) waits until all of them
-/// are answered, and everything behind it with it.
+/// While a method waits for the messaging domain, later methods queue up in the inbox. Publishes do
+/// not wait for each other. A method that could observe earlier publishes
+/// ([AmqpCommand#waitsForPublishes]) waits until they have all completed, and so does every method
+/// behind it.
 final class AmqpChannel {
 
     private final int number;
@@ -33,18 +35,20 @@ final class AmqpChannel {
     private final AmqpAckHandler ackHandler;
     private final TransactionMethods transactions;
 
-    /// What is being carried out, and how often it was tried again.
+    /// The method being executed, and its retry count.
     private @Nullable AmqpMethod current;
 
     private int retries;
 
-    /// It was tried again since this node did not know what it names.
+    /// Whether the current method was already retried after a topology refresh, because it names an
+    /// object unknown to this node.
     private boolean topologyRefreshed;
 
     private boolean paused;
     private boolean closed;
 
-    /// Of a channel that we have closed: the client has been told, and it has closed it, too.
+    /// State of a server-initiated close: whether `channel.close` was sent, and whether the client
+    /// sent its own.
     private boolean closeSent;
 
     private boolean closeReceived;
@@ -64,7 +68,7 @@ final class AmqpChannel {
         transactions.wire(publishHandler, ackHandler);
     }
 
-    // Commands.
+    // Command execution.
 
     void onFrame(int type, ByteBuf payload) throws AmqpException {
         AmqpCommand command = assembler.onFrame(type, payload);
@@ -85,7 +89,7 @@ final class AmqpChannel {
                 && !(command.method() instanceof AmqpMethod.BasicPublish && connection.mustBlockPublish());
     }
 
-    /// Carries out what waits and need not wait any more.
+    /// Executes queued commands until one has to wait.
     void drain() {
         while (!inbox.isEmpty() && !closed && canExecute(inbox.peek())) {
             AmqpCommand command = inbox.remove();
@@ -113,7 +117,9 @@ final class AmqpChannel {
         }
     }
 
-    /// What another client has may be free in a moment, if that one is gone, and another node may know what this one does not: then the method is tried again.
+    /// Retries the current method if the error may be transient, and throws otherwise. A resource
+    /// held by a disconnected client may be released shortly, and this node's topology may lag
+    /// behind another node's.
     private void retryOrThrow(int id, AmqpException error) throws AmqpException {
         AmqpMethod method = current;
         if (error.unknownLocally() && method != null && !topologyRefreshed) {
@@ -207,9 +213,9 @@ final class AmqpChannel {
                 });
     }
 
-    /// Ends the channel.
+    /// Closes the channel from the server side.
     ///
-    /// @param sendClose says it to the client, when consumers have ended
+    /// @param sendClose sends `channel.close` to the client once the consumers have stopped
     void closeWithError(Runnable sendClose) {
         release(
                 () -> {
@@ -221,7 +227,7 @@ final class AmqpChannel {
                 });
     }
 
-    /// The client closes a channel that we have closed, and does not know it yet.
+    /// Handles a `channel.close` from the client that crossed the server's own close.
     void onSimultaneousClose() {
         closeReceived = true;
         if (closeSent) {
@@ -229,7 +235,7 @@ final class AmqpChannel {
         }
     }
 
-    // What methods need.
+    // Helpers for the method handlers.
 
     int number() {
         return number;
@@ -243,7 +249,7 @@ final class AmqpChannel {
         return connection.out();
     }
 
-    /// What comes later waits for [#resume].
+    /// Queues later methods until [#resume] is called.
     void pause() {
         paused = true;
     }
@@ -253,12 +259,13 @@ final class AmqpChannel {
         connection.markDirty(this);
     }
 
-    /// What is to be done with an answer; it may fail as the method itself.
+    /// Handles an asynchronous result. An exception counts as a failure of the method itself.
     interface Continuation<T> {
         void accept(T result) throws AmqpException;
     }
 
-    /// An answer for which the channel paused: goes on with it, unless the channel is closed by now.
+    /// Resumes the paused channel with the result it waited for. Does nothing if the channel has
+    /// closed.
     <T> void resumeWith(int id, T result, Continuation<T> then) {
         if (closed) {
             return;
@@ -275,9 +282,9 @@ final class AmqpChannel {
         }
     }
 
-    /// Changes the topology; what comes later waits.
+    /// Applies a topology change. Later methods wait until it completes.
     ///
-    /// @param id of the method that asks
+    /// @param id the id of the requesting method
     void changeTopology(int id, TopologyChange change, Continuation<TopologyOutcome.Done> then) {
         pause();
         connection
@@ -296,7 +303,7 @@ final class AmqpChannel {
         }
     }
 
-    // Turns and the end.
+    // End of an iteration, and closing.
 
     void sendConfirms() {
         if (!closed) {
@@ -308,7 +315,7 @@ final class AmqpChannel {
         consumeHandler.onWindowOpened();
     }
 
-    /// Whether everything is carried out and answered.
+    /// Whether all methods are executed and all publishes have completed.
     boolean isIdle() {
         return closed || (inbox.isEmpty() && !paused && publishHandler.pendingCount() == 0);
     }
@@ -317,9 +324,10 @@ final class AmqpChannel {
         return closed;
     }
 
-    /// Ends the channel: consumers end, what is unsettled goes back.
+    /// Closes the channel, cancels its consumers and requeues unacked messages.
     ///
-    /// @param then runs when queues are deleted that nobody else consumes and that do not outlive that, most often at once; never, if the connection ends
+    /// @param then runs once the auto-delete queues that lost their last consumer are deleted,
+    ///     usually at once; never runs if the connection closes
     private void release(Runnable then) {
         sendConfirms();
         shutDown();
@@ -333,7 +341,8 @@ final class AmqpChannel {
         ackHandler.requeueAll();
     }
 
-    /// Ends the channel with its connection, which gives everything back at once.
+    /// Discards the channel's local state. Also called when the connection closes, which requeues
+    /// all unacked messages at once.
     void shutDown() {
         if (closed) {
             return;
@@ -353,7 +362,7 @@ final class AmqpChannel {
         consumeHandler.close();
     }
 
-    /// For people who look; any thread.
+    /// Returns the channel's status for monitoring. Thread-safe.
     ChannelInfo info(String connectionName) {
         return new ChannelInfo(
                 "%s (%s)".formatted(connectionName, number),

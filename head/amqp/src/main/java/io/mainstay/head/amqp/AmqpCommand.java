@@ -4,10 +4,10 @@ import io.mainstay.head.amqp.wire.AmqpMethod;
 
 import org.jspecify.annotations.Nullable;
 
-/// A method with its content, if it has one.
+/// An AMQP method and its content, if it has any.
 ///
-/// @param id see [io.mainstay.head.amqp.wire.MethodId]; told to the client if the method fails
-/// @param bytes that it holds: arguments, properties, body
+/// @param id see [io.mainstay.head.amqp.wire.MethodId]; reported to the client if the method fails
+/// @param bytes the total size of the arguments, properties and body
 record AmqpCommand(int id, AmqpMethod method, @Nullable AmqpContent content, int bytes) {
 
     void release() {
@@ -16,7 +16,8 @@ record AmqpCommand(int id, AmqpMethod method, @Nullable AmqpContent content, int
         }
     }
 
-    /// Whether it could see what was published on its channel before, or ends it: then it waits until that is answered.
+    /// Whether the method could observe earlier publishes on its channel, or closes the channel.
+    /// Such a method waits until those publishes have completed.
     boolean waitsForPublishes() {
         return switch (method) {
             case AmqpMethod.QueueDeclare _,

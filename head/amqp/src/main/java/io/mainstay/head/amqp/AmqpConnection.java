@@ -27,16 +27,16 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/// One connection: its phases, and what goes to which channel. Event loop only, but for
-/// [#runOnEventLoop].
+/// An AMQP connection: tracks its phase and dispatches frames to channels. Confined to the event
+/// loop, except for [#runOnEventLoop].
 ///
 /// ```
-/// HANDSHAKE ── open-ok ──► RUNNING ── client closes ──► ENDING ── all answered ──► CLOSED
+/// HANDSHAKE ── open-ok ──► RUNNING ── client closes ──► ENDING ── all completed ─► CLOSED
 ///     │                       │
 ///     └─────── an error ──────┴──► CLOSING ── close-ok, or 10 s ──► CLOSED
 /// ```
-/// What was read together is worked off together: publishes leave in one go and confirms are told
-/// in one go at the end of such a *turn*.
+/// Frames that are read together are processed in one *iteration*. At its end, publishes are
+/// submitted as one batch and confirms are sent as one batch.
 final class AmqpConnection extends ChannelInboundHandlerAdapter
         implements TcpConnection, AmqpFrameDecoder.Listener, AmqpHeartbeatMonitor.MonitoredConnection {
 
@@ -59,10 +59,11 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     private @Nullable Transport transport;
     private @Nullable AmqpHandshake handshake;
 
-    /// Ends a handshake that takes too long; cancelled afterwards, since it knows the connection.
+    /// Enforces the handshake timeout. Cancelled after the handshake, because it holds a reference
+    /// to the connection.
     private @Nullable Future<?> handshakeTimer;
 
-    /// Until the client has taken its goodbye.
+    /// Closes the socket if the client does not complete the close handshake in time.
     private @Nullable Future<?> closeTimer;
 
     private @Nullable AmqpOpenConnection running;
@@ -71,7 +72,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     private boolean iterationScheduled;
     private boolean delayedIterationScheduled;
 
-    /// What exists as soon as there is a socket.
+    /// The Netty context and the writers, available as soon as the socket exists.
     record Transport(ChannelHandlerContext context, AmqpFrameWriter frames, MethodWriter out) {}
 
     AmqpConnection(AmqpSharedState shared, boolean tls) {
@@ -119,7 +120,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    // Frames.
+    // Frame handling.
 
     @Override
     public void onBytesRead(int bytes) {
@@ -199,16 +200,17 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     @Override
     public void onFrameError(AmqpException error) {
         fail(0, 0, error);
-        // No close-ok can be read any more; the client gets a moment to read our close.
+        // A close-ok can no longer be decoded. Give the client a moment to read the close.
         transport().context()
                 .executor()
                 .schedule(this::closeSocket, AmqpLimits.FRAME_ERROR_LINGER_MS, TimeUnit.MILLISECONDS);
     }
 
-    /// A client did what cannot be done: closes the channel or the connection, as the code says.
+    /// Handles a client error by closing the channel or the connection, depending on the reply
+    /// code.
     ///
-    /// @param channel its number, 0: the connection
-    /// @param id of the method that failed, 0: none
+    /// @param channel the channel number, or 0 for the connection
+    /// @param id the id of the failed method, or 0 if none
     void fail(int channel, int id, AmqpException error) {
         if (phase == Phase.CLOSED || phase == Phase.CLOSING) {
             return;
@@ -224,9 +226,9 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         close(error.code(), error.replyText(), id);
     }
 
-    // The end.
+    // Closing.
 
-    /// Tells the client that the connection ends, and ends it when the client has understood.
+    /// Sends `connection.close` and closes the socket once the client acknowledges it.
     void close(ReplyCode code, String text, int failedMethodId) {
         if (phase == Phase.CLOSED || phase == Phase.CLOSING) {
             return;
@@ -254,7 +256,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         scheduleSocketClose();
     }
 
-    /// The client may not take what is left for it.
+    /// Closes the socket after a timeout, because the client may never read the remaining output.
     private void scheduleSocketClose() {
         closeTimer =
                 transport().context()
@@ -262,7 +264,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
                         .schedule(this::closeSocket, AmqpLimits.CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
-    /// The client wants to go and everything that it asked for is answered.
+    /// Completes a client-initiated close after all of its requests have completed.
     private void completeClientClose() {
         AmqpOpenConnection current = running();
         releaseResources();
@@ -327,7 +329,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
                 : String.valueOf(cause.getMessage());
     }
 
-    // Turns.
+    // Iterations.
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
@@ -336,7 +338,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         context.fireChannelReadComplete();
     }
 
-    /// Something happened that a turn must end: it ends with what is being read, or else soon.
+    /// Makes sure that an iteration finishes: at the end of the current read, or otherwise in a new
+    /// event loop task.
     void scheduleIteration() {
         if (!reading && !iterationScheduled) {
             iterationScheduled = true;
@@ -344,7 +347,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /// As [#scheduleIteration], after a while.
+    /// Calls [#scheduleIteration] after a delay.
     void scheduleIterationIn(long ms) {
         if (!delayedIterationScheduled) {
             delayedIterationScheduled = true;
@@ -374,7 +377,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /// @param written runs when everything has left, `null`: nobody asks
+    /// @param written runs when all output is written; may be `null`
     void flush(@Nullable Runnable written) {
         transport().frames().flush(written);
         bytesOut.set(transport().frames().bytesOut());
@@ -387,13 +390,13 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    // What the handshake decides.
+    // Callbacks from the handshake.
 
     boolean isInHandshake() {
         return phase == Phase.HANDSHAKE;
     }
 
-    /// The connection is open.
+    /// Switches to the running phase after a successful handshake.
     void onOpened(AmqpOpenConnection connection) {
         running = connection;
         phase = Phase.RUNNING;
@@ -426,14 +429,14 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void sendHeartbeat() {
-        // What waits to be written says the same.
+        // Pending output already serves as a heartbeat.
         if (transport().context().channel().isWritable()) {
             transport().frames().writeHeartbeat();
             flush(null);
         }
     }
 
-    /// The client waits for the end of an alarm, or not any more.
+    /// Records whether the client is blocked by a resource alarm.
     void setBlocked(boolean blocked) {
         Check.present(heartbeats, "connection is not tuned yet").setBlocked(blocked);
     }
@@ -444,7 +447,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         closeSocket();
     }
 
-    /// Runs it on the event loop after so long, when nothing is left of clients that are gone by then.
+    /// Runs the action on the event loop after `waitMs`, once the connections closed by then have
+    /// released their resources.
     void runAfterCleanup(long waitMs, Runnable action) {
         transport().context()
                 .executor()
@@ -456,7 +460,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
                         TimeUnit.MILLISECONDS);
     }
 
-    /// Runs it on the connection's event loop, or never if the head is closed. Any thread.
+    /// Runs the action on the connection's event loop, or drops it if the listener is closed.
+    /// Thread-safe.
     void runOnEventLoop(Runnable action) {
         try {
             transport().context().executor().execute(action);
@@ -481,7 +486,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         return Check.present(running, "the connection is not open");
     }
 
-    /// The alarm of the node rings, or ends.
+    /// Called when the node's resource alarm is raised or cleared.
     void onAlarmChanged() {
         if (running != null && phase == Phase.RUNNING) {
             running.onAlarmChanged();

@@ -10,8 +10,9 @@ import io.mainstay.messaging.api.VhostView;
 import java.util.HashMap;
 import java.util.Map;
 
-/// How many open connections and channels there are, of the node, of each virtual host and of each user, and whether there may be one more. A limit that is
-/// lowered closes nothing. Thread-safe: one lock, which is held for some look-ups when a connection or a channel opens or closes.
+/// Counts open connections and channels and enforces the limits per node, virtual host and user.
+/// Lowering a limit closes nothing. Thread-safe: a single lock is held for a few lookups when a
+/// connection or channel opens or closes.
 final class AmqpConnectionQuotas {
 
     private final int maxConnections;
@@ -20,14 +21,14 @@ final class AmqpConnectionQuotas {
     private final Map<String, Integer> channelsByUser = new HashMap<>();
     private int connections;
 
-    /// @param maxConnections of the node
+    /// @param maxConnections the connection limit of the node
     AmqpConnectionQuotas(int maxConnections) {
         this.maxConnections = maxConnections;
     }
 
-    /// Counts one more connection; [#releaseConnection] takes it back.
+    /// Counts a new connection until [#releaseConnection] is called.
     ///
-    /// @throws AmqpException 530 if there may be no more; then nothing is counted
+    /// @throws AmqpException 530 if a limit is reached; nothing is counted then
     synchronized void acquireConnection(String user, VhostView vhost, TopologyView view)
             throws AmqpException {
         if (connections >= maxConnections) {
@@ -51,14 +52,14 @@ final class AmqpConnectionQuotas {
         add(byUser, user, 1);
     }
 
-    /// Its channels end by themselves.
+    /// Releases a connection. Its channels are released separately.
     synchronized void releaseConnection(String user, String vhost) {
         connections--;
         add(byVhost, vhost, -1);
         add(byUser, user, -1);
     }
 
-    /// @throws AmqpException 530 if there may be no more; then nothing is counted
+    /// @throws AmqpException 530 if the limit is reached; nothing is counted then
     synchronized void acquireChannel(String user, TopologyView view) throws AmqpException {
         long max = view.effectiveLimit(user, UserLimit.MAX_CHANNELS);
         if (channelsByUser.getOrDefault(user, 0) >= max) {
@@ -73,7 +74,7 @@ final class AmqpConnectionQuotas {
         add(channelsByUser, user, -1);
     }
 
-    /// Names without anything are not kept.
+    /// Adjusts a count and removes the entry when it reaches zero.
     private static void add(Map<String, Integer> counts, String name, int delta) {
         counts.compute(
                 name,

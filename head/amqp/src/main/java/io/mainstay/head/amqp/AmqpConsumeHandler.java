@@ -23,8 +23,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `basic.qos`, `consume`, `cancel` and `get` of one channel. Event loop only, but for numbers
-/// whose names end in `Now` and [#consumerInfos].
+/// Handles `basic.qos`, `basic.consume`, `basic.cancel` and `basic.get` for one channel. Confined
+/// to the event loop, except for [#deliveredCount] and [#consumerInfos].
 final class AmqpConsumeHandler {
 
     private static final String GENERATED_TAG_PREFIX = "amq.ctag-";
@@ -35,7 +35,7 @@ final class AmqpConsumeHandler {
     private final ChannelWindow window;
     private final Map<String, ChannelConsumer> consumers = new LinkedHashMap<>();
 
-    /// A consumer takes room in the channel's window before others hear of it.
+    /// Whether one consumer is taking window capacity before the others are notified.
     private boolean windowReserved;
 
     private final SingleWriterCounter delivered = new SingleWriterCounter();
@@ -139,7 +139,7 @@ final class AmqpConsumeHandler {
         }
     }
 
-    /// The routing key by which this channel's reply consumer is reached, `null` if it has none.
+    /// The routing key of this channel's direct reply consumer, or `null` if it has none.
     @Nullable String replyKey() {
         return replyConsumer == null ? null : replyConsumer.key();
     }
@@ -222,20 +222,20 @@ final class AmqpConsumeHandler {
         }
     }
 
-    /// A consumer is not there any more; what it has in hand stays in the book.
+    /// Removes a consumer. Its unacked deliveries stay in the channel's [UnackedDeliveryTable].
     void removeConsumer(ChannelConsumer consumer) {
         consumers.remove(consumer.tag(), consumer);
         updateSnapshot();
     }
 
-    /// The channel ends.
+    /// Cancels all consumers when the channel closes.
     ///
-    /// @param done runs when queues are deleted that were there for these consumers only
+    /// @param done runs once the auto-delete queues that had only these consumers are deleted
     void cancelAll(Runnable done) {
         List<ChannelConsumer> all = List.copyOf(consumers.values());
         consumers.clear();
         updateSnapshot();
-        // Noted in an array, for lambdas; the one more is this method.
+        // An array, so that lambdas can update it. The initial 1 stands for this method.
         int[] remaining = {1};
         Runnable onCancelled =
                 () -> {
@@ -255,7 +255,7 @@ final class AmqpConsumeHandler {
         onCancelled.run();
     }
 
-    /// The channel ends: its consumers get nothing more.
+    /// Stops all deliveries when the channel closes.
     void close() {
         window.close();
         closeReplyConsumer();
@@ -268,10 +268,11 @@ final class AmqpConsumeHandler {
         }
     }
 
-    /// Where a limit keeps several waiting, the one that was served longest ago takes what room there is, and the others hear of it after that.
+    /// Distributes freed window capacity. If a limit keeps several consumers waiting, the least
+    /// recently served one takes capacity first, and the others are notified afterwards.
     void onWindowOpened() {
         if (windowReserved) {
-            // They hear of this, too.
+            // All consumers are notified when the reservation ends.
             return;
         }
         ChannelConsumer first = window.limit() == 0 ? null : longestWaiting();
@@ -289,7 +290,7 @@ final class AmqpConsumeHandler {
                 });
     }
 
-    /// `null` if there are not two.
+    /// Returns the least recently served waiting consumer, or `null` if fewer than two are waiting.
     private @Nullable ChannelConsumer longestWaiting() {
         ChannelConsumer first = null;
         int waiting = 0;
@@ -314,7 +315,7 @@ final class AmqpConsumeHandler {
         snapshot = List.copyOf(consumers.values());
     }
 
-    /// @return how many there were in this channel
+    /// @return the channel's total number of deliveries
     long countDelivery() {
         delivered.add(1);
         return delivered.get();
@@ -332,7 +333,7 @@ final class AmqpConsumeHandler {
         return window.limit();
     }
 
-    /// Any thread.
+    /// Thread-safe.
     List<ConsumerInfo> consumerInfos() {
         return snapshot.stream().map(ChannelConsumer::info).toList();
     }

@@ -18,11 +18,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A message as it came from the socket: its body stands in the buffers that were read, and is copied once, into the log. Released when it was taken.
-/// Event loop only.
+/// A published message as read from the socket. The body stays in the receive buffers and is copied
+/// once, into the log. The buffers are released after the message is handed over. Confined to the
+/// event loop.
 final class AmqpContent implements OutgoingMessage, RoutedMessage {
 
-    /// A part of a body that is smaller than this is copied to its neighbours: a slice would hold the whole buffer that it came in.
+    /// Smaller body parts are copied into a common buffer, because a slice would retain the whole
+    /// receive buffer.
     private static final int MIN_SLICE_BYTES = 4096;
 
     private final BasicPublish publish;
@@ -35,8 +37,8 @@ final class AmqpContent implements OutgoingMessage, RoutedMessage {
     private @Nullable PublishId publishId;
     private @Nullable MessageSpan span;
 
-    /// @param head what the properties stand in; released with this
-    /// @param bodyBytes as declared in the content header, checked against the limit
+    /// @param head the buffer that backs the properties; released with this content
+    /// @param bodyBytes the size declared in the content header, already checked against the limit
     AmqpContent(BasicPublish publish, MessageProperties properties, ByteBuf head, int bodyBytes) {
         this.publish = publish;
         this.properties = properties;
@@ -52,7 +54,7 @@ final class AmqpContent implements OutgoingMessage, RoutedMessage {
         return properties;
     }
 
-    /// Puts other properties in the place of those that came.
+    /// Replaces the received properties.
     void properties(MessageProperties replacement) {
         properties = replacement;
     }
@@ -69,22 +71,22 @@ final class AmqpContent implements OutgoingMessage, RoutedMessage {
         span = newSpan;
     }
 
-    /// `null`: the message is not traced.
+    /// Returns `null` if the message is not traced.
     @Nullable MessageSpan span() {
         return span;
     }
 
-    /// Bytes of properties and body.
+    /// The size of the properties and the body.
     int retainedBytes() {
         return head.readableBytes() + bodyBytes;
     }
 
-    /// Bytes of the body that are not here yet.
+    /// The number of body bytes not yet received.
     int missingBytes() {
         return bodyBytes - received;
     }
 
-    /// Adds a part of the body, at most [#missingBytes] bytes.
+    /// Appends a part of the body, at most [#missingBytes] long.
     void add(ByteBuf part) {
         int bytes = part.readableBytes();
         boolean whole = bytes == bodyBytes;
@@ -137,7 +139,7 @@ final class AmqpContent implements OutgoingMessage, RoutedMessage {
         target.limit(limit);
     }
 
-    /// The headers, for exchanges that look at them.
+    /// The headers, for exchanges that route by them.
     @Override
     public FieldTable get() {
         return properties.headers();
@@ -154,14 +156,14 @@ final class AmqpContent implements OutgoingMessage, RoutedMessage {
         };
     }
 
-    /// The body in one buffer, for somebody who keeps it.
+    /// Copies the body into one buffer that the caller may keep.
     ByteBuffer bodyCopy() {
         ByteBuffer copy = ByteBuffer.allocate(bodyBytes);
         copyBody(copy);
         return copy.flip();
     }
 
-    /// The whole message as queues keep it, for somebody who keeps it.
+    /// Copies the whole message into the queue storage format. The caller may keep the result.
     StoredMessage toStoredMessage() {
         byte[] exchange = exchange().getBytes(StandardCharsets.UTF_8);
         byte[] key = routingKey().getBytes(StandardCharsets.UTF_8);

@@ -21,7 +21,8 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// From the first bytes to `connection.open-ok`. Event loop only.
+/// Runs the connection handshake, from the protocol header to `connection.open-ok`. Confined to the
+/// event loop.
 ///
 /// ```
 /// client: protocol header   start-ok              tune-ok, open
@@ -41,7 +42,7 @@ final class AmqpHandshake {
         CHECKING,
         TUNE_OK,
         OPEN,
-        /// It may open when others are gone.
+        /// Waits for closed connections to release their slots before `connection.open` is retried.
         WAITING
     }
 
@@ -57,7 +58,7 @@ final class AmqpHandshake {
     private ClientPrincipal user = ClientPrincipal.ANONYMOUS;
     private Tuning tuning = new Tuning(0, 0, 0);
 
-    /// What was agreed on.
+    /// The negotiated connection parameters.
     record Tuning(int channelMax, long frameMax, int heartbeatSeconds) {}
 
     AmqpHandshake(AmqpConnection connection, AmqpSharedState shared, boolean tls) {
@@ -66,7 +67,7 @@ final class AmqpHandshake {
         this.tls = tls;
     }
 
-    /// Whether the client is so far that it reads a `connection.close`.
+    /// Whether the handshake has advanced far enough for the client to handle a `connection.close`.
     boolean canReceiveClose() {
         return step == Step.TUNE_OK || step == Step.OPEN || step == Step.WAITING;
     }
@@ -97,7 +98,7 @@ final class AmqpHandshake {
         return false;
     }
 
-    /// What somebody speaks who does not speak AMQP 0-9-1.
+    /// Describes the protocol of a client that did not send an AMQP 0-9-1 header.
     private static String describeWrongProtocol(byte[] header) {
         String text = new String(header, StandardCharsets.ISO_8859_1);
         if (text.startsWith("AMQP")) {
@@ -127,7 +128,8 @@ final class AmqpHandshake {
                 certificateName(channel));
     }
 
-    /// Who the client's certificate, which TLS has checked, says that it is; `null` if there is none.
+    /// Returns the user name in the client certificate that TLS verified, or `null` if there is
+    /// none.
     private @Nullable String certificateName(Channel channel) {
         AmqpHeadConfig.Tls config = shared.config().tls();
         SslHandler ssl = channel.pipeline().get(SslHandler.class);
@@ -191,7 +193,7 @@ final class AmqpHandshake {
             connection.closeSocket();
             return;
         }
-        // From here on the client understands a close.
+        // The client can now handle a close.
         step = Step.TUNE_OK;
         connection.close(
                 ReplyCode.ACCESS_REFUSED,
@@ -209,7 +211,7 @@ final class AmqpHandshake {
         step = Step.OPEN;
     }
 
-    /// RabbitMQ's rule: 0 means no limit, which is more than ours.
+    /// Applies RabbitMQ's rule: 0 means no limit, which exceeds the server's maximum.
     private static void checkNegotiated(String field, long requested, long min, long max)
             throws AmqpException {
         if (requested != 0 && requested < min) {
@@ -226,7 +228,8 @@ final class AmqpHandshake {
         }
     }
 
-    /// A place among the connections may be free in a moment, if whoever has it is gone.
+    /// Opens the connection. Retries at a connection limit, because a client that just disconnected
+    /// may still hold a slot.
     private void open(String vhost) throws AmqpException {
         try {
             tryOpen(vhost);
@@ -278,8 +281,8 @@ final class AmqpHandshake {
                         tuning,
                         shared.clock().wallMs());
         connection.onOpened(new AmqpOpenConnection(connection, shared, peer, authorizer, login()));
-        // From here on it is known to those who close connections of what is removed; what was
-        // removed just before nobody else would notice.
+        // The connection is now registered, so deleting the user or the virtual host closes it. A
+        // deletion just before the registration would go unnoticed, so check again.
         if (!authorizer.userExists()) {
             connection.close(
                     ReplyCode.CONNECTION_FORCED,
@@ -304,7 +307,7 @@ final class AmqpHandshake {
                 && Boolean.TRUE.equals(capabilities.get(name));
     }
 
-    /// Who is at the other end, and what was agreed with them.
+    /// The client's identity and the negotiated parameters.
     record Peer(
             String user,
             String vhost,

@@ -18,7 +18,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// AMQP 0-9-1 on one port, and over TLS on another. Stop it before messaging.
+/// The AMQP 0-9-1 listener, with one plaintext port and an optional TLS port. Stop it before the
+/// messaging domain.
 public final class AmqpHead implements Head {
 
     private final TcpServer<AmqpConnection> server;
@@ -28,7 +29,7 @@ public final class AmqpHead implements Head {
         this.server = server;
     }
 
-    /// Listens; publishers are never blocked. See the other method.
+    /// Starts a listener that never blocks publishers. See the full overload.
     public static AmqpHead start(
             AmqpHeadConfig config,
             Messaging messaging,
@@ -45,9 +46,10 @@ public final class AmqpHead implements Head {
                 HalfMessageStore.NONE);
     }
 
-    /// Listens; returns when clients are served.
+    /// Starts the listener and returns once it accepts clients.
     ///
-    /// @throws PortUnavailableException with a sentence for people; also if certificate or key cannot be used
+    /// @throws PortUnavailableException with a user-facing message, if a port is unavailable or the
+    ///     certificate or key is unusable
     public static AmqpHead start(
             AmqpHeadConfig config,
             Messaging messaging,
@@ -57,7 +59,7 @@ public final class AmqpHead implements Head {
             FencingTokenValidator fences,
             HalfMessageStore heldMessages)
             throws PortUnavailableException {
-        // Beats and the handshake's own time see to silent sockets.
+        // No idle timeout: heartbeats and the handshake timeout close idle sockets.
         TcpServer<AmqpConnection> server =
                 new TcpServer<>(
                         "amqp",
@@ -119,22 +121,23 @@ public final class AmqpHead implements Head {
         return List.copyOf(endpoints);
     }
 
-    /// The port of AMQP that is listened on.
+    /// The bound plaintext port.
     public int port() {
         return endpoints.getFirst().port();
     }
 
-    /// The port of AMQP over TLS; 0 if there is none.
+    /// The bound TLS port, or 0 if there is none.
     public int tlsPort() {
         return endpoints.size() > 1 ? endpoints.get(1).port() : 0;
     }
 
-    /// Sockets that are open now.
+    /// The number of open sockets.
     public int connections() {
         return server.connectionCount();
     }
 
-    /// Takes no more connections and tells clients that the node stops. Idempotent; must not be called on an event loop.
+    /// Stops accepting connections and notifies clients of the shutdown. Idempotent; must not be
+    /// called on an event loop.
     @Override
     public void close() {
         server.close();

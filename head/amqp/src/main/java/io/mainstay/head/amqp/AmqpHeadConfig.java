@@ -7,17 +7,18 @@ import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 import java.util.Set;
 
-/// Where the AMQP head listens and what it takes.
+/// Addresses and limits of the AMQP listener.
 ///
-/// @param host address to bind
-/// @param port of AMQP; 0: a free one
-/// @param tls where AMQP over TLS is spoken, `null`: nowhere
-/// @param messageMaxBytes body of a message, 1 to 512 MiB
-/// @param maxConnections of clients that are let in, 1 and up
-/// @param channelMax channels of a connection, 1 to 65,535
-/// @param transactionMaxBytes bodies of a transaction, 1 and up
-/// @param loopbackUsers who may come from this machine only, as `guest`, whose password everybody knows
-/// @param nodeName what clients see as `cluster_name`, and a part of ids of connections
+/// @param host the address to bind
+/// @param port the plaintext port; 0 picks a free one
+/// @param tls the TLS settings, or `null` to disable TLS
+/// @param messageMaxBytes the maximum message body size, from 1 byte to 512 MiB
+/// @param maxConnections the maximum number of client connections, at least 1
+/// @param channelMax the maximum number of channels per connection, 1 to 65,535
+/// @param transactionMaxBytes the maximum total body size of a transaction, at least 1
+/// @param loopbackUsers users that may connect from localhost only, such as `guest` with its
+///     well-known password
+/// @param nodeName reported to clients as `cluster_name`, and used in connection ids
 public record AmqpHeadConfig(
         String host,
         int port,
@@ -57,10 +58,10 @@ public record AmqpHeadConfig(
                 MESSAGE_SIZE_CEILING_BYTES);
     }
 
-    /// @param port 0: a free one
+    /// @param port the TLS port; 0 picks a free one
     /// @param certificate PEM file with the certificate chain
     /// @param key PEM file with the private key (PKCS #8)
-    /// @param clients what is asked of certificates of clients; `null`: no client is asked for one
+    /// @param clients the client certificate settings, or `null` to request no client certificates
     public record Tls(int port, Path certificate, Path key, @Nullable ClientCertificates clients) {
 
         public Tls {
@@ -68,16 +69,18 @@ public record AmqpHeadConfig(
         }
     }
 
-    /// A client that shows a certificate which is signed by one of `ca` is offered the mechanism EXTERNAL.
+    /// Client certificate settings. A client whose certificate is signed by a CA in `ca` is offered
+    /// the EXTERNAL mechanism.
     ///
-    /// @param ca PEM file with the certificates that sign those of clients
-    /// @param required whether a client without a certificate is turned away by TLS itself
-    /// @param name which part of a certificate is the name of its user
+    /// @param ca PEM file with the CA certificates that sign client certificates
+    /// @param required whether the TLS handshake rejects clients without a certificate
+    /// @param name the part of the certificate that is used as the user name
     public record ClientCertificates(Path ca, boolean required, LoginName name) {}
 
     /// RabbitMQ's `ssl_cert_login_from`.
     public enum LoginName {
-        /// The whole subject as RFC 4514 writes it, as in `CN=orders,O=Shop`: RabbitMQ's default.
+        /// The whole subject in RFC 4514 format, such as `CN=orders,O=Shop`. This is RabbitMQ's
+        /// default.
         DISTINGUISHED_NAME,
         /// The common name in the subject, as in `orders`.
         COMMON_NAME

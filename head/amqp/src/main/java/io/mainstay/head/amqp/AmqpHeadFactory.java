@@ -24,7 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/// AMQP 0-9-1, as a part of the node.
+/// Declares the settings of the AMQP 0-9-1 listener and starts it with the node.
 public final class AmqpHeadFactory implements HeadFactory {
 
     private static final HeadPort PLAIN = new HeadPort("amqp", 5672, "AMQP 0-9-1");
@@ -36,7 +36,7 @@ public final class AmqpHeadFactory implements HeadFactory {
         return List.of(PLAIN, TLS);
     }
 
-    /// The port over TLS belongs to the other one and goes with it.
+    /// The TLS port is disabled whenever the plaintext port is.
     @Override
     public boolean isEnabled(SettingValues values) {
         return PLAIN.isEnabled(values);

@@ -7,29 +7,33 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.TimeUnit;
 
-/// Keeps a quiet connection alive, and ends one whose client is gone. Event loop only.
+/// Sends heartbeats on an idle connection and closes the connection when the client stops sending.
+/// Confined to the event loop.
 ///
-/// It looks twice in an interval: nothing written since means a heartbeat; nothing read at
-/// [#MAX_IDLE_CHECKS] looks in a row means that the client is gone. Any byte counts.
+/// The monitor checks twice per interval. If nothing was written since the last check, it sends a
+/// heartbeat. If nothing was read for [#MAX_IDLE_CHECKS] consecutive checks, the client is
+/// considered dead. Any byte counts as a heartbeat.
 ///
-/// A client that is held back is not read, so neither its silence nor the end of its connection
-/// shows. But who is gone answers what is written to it with a reset, and the next write fails: so
-/// it is written to more often.
+/// The server does not read from a blocked client, so it detects neither missed heartbeats nor a
+/// closed socket. It sends heartbeats more often instead: a dead peer responds with a TCP reset,
+/// and the next write fails.
 final class AmqpHeartbeatMonitor {
 
-    /// Two intervals, and the part of one in which the last byte came.
+    /// Two intervals, plus the partial interval in which the last byte arrived.
     static final int MAX_IDLE_CHECKS = 5;
 
-    /// How often a client is written to while it is held back, also if no heartbeats are agreed: clients take one at any time.
+    /// Heartbeat interval for a blocked client. It applies even if heartbeats are disabled, because
+    /// clients accept a heartbeat at any time.
     static final int BLOCKED_INTERVAL_SECONDS = 2;
 
-    /// What it looks at.
+    /// The monitor's view of a connection.
     interface MonitoredConnection {
         long bytesIn();
 
         long bytesOut();
 
-        /// Whether the node itself does not read now: then silence says nothing.
+        /// Whether the server has paused reads. The absence of input then says nothing about the
+        /// client.
         boolean isReadPaused();
 
         void sendHeartbeat();
@@ -45,7 +49,7 @@ final class AmqpHeartbeatMonitor {
     private long bytesOut;
     private int idleChecks;
 
-    /// @param seconds agreed interval, 0: none
+    /// @param seconds the negotiated interval, or 0 to disable heartbeats
     AmqpHeartbeatMonitor(MonitoredConnection connection, EventLoop loop, int seconds) {
         this.connection = connection;
         this.loop = loop;
@@ -72,7 +76,7 @@ final class AmqpHeartbeatMonitor {
         }
     }
 
-    /// The client is held back from now on, or not any more. Asked twice it is the same.
+    /// Records whether the client is blocked. Idempotent.
     void setBlocked(boolean blocked) {
         if (blocked && blockedTask == null) {
             blockedTask =

@@ -10,20 +10,22 @@ import org.jspecify.annotations.Nullable;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Decides who a client is, by its mechanism and RabbitMQ's rules for `guest`. Thread-safe.
+/// Authenticates an AMQP client with its SASL mechanism and RabbitMQ's rules for `guest`.
+/// Thread-safe.
 ///
-/// Without users only guest with the password guest comes in, and only from this machine; it may do everything. With users they decide, and some names, by default
-/// guest, still come from this machine only.
+/// While no users exist, only guest with the password guest can log in, only from localhost, and
+/// with all permissions. Otherwise the user database decides, and the loopback users (guest by
+/// default) remain restricted to localhost.
 final class AmqpLogin {
 
     static final String GUEST = "guest";
 
-    /// What became of a login.
+    /// The result of a login attempt.
     sealed interface Outcome {
 
         record Granted(ClientPrincipal user) implements Outcome {}
 
-        /// @param reason for the log; a client is never told
+        /// @param reason for the log only; never sent to the client
         record Rejected(String reason) implements Outcome {}
     }
 
@@ -32,9 +34,10 @@ final class AmqpLogin {
     private final boolean loopback;
     private final @Nullable String certificateName;
 
-    /// @param loopbackUsers who may come from this machine only
-    /// @param loopback whether the client is on this machine
-    /// @param certificateName user that the client's certificate names, if it showed one that was checked
+    /// @param loopbackUsers users that may connect from localhost only
+    /// @param loopback whether the client connects from localhost
+    /// @param certificateName the user named by the client's verified certificate, if it presented
+    ///     one
     AmqpLogin(
             Authenticator authenticator,
             Set<String> loopbackUsers,

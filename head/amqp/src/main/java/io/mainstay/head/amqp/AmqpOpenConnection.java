@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/// What a connection has from `connection.open-ok` on: channels, the way to queues, its exclusive queues. Event loop only.
+/// The state of a connection after `connection.open-ok`: its channels, queue session and exclusive
+/// queues. Confined to the event loop.
 final class AmqpOpenConnection {
 
     private final AmqpConnection connection;
@@ -47,12 +48,12 @@ final class AmqpOpenConnection {
     private long unwritten;
     private boolean released;
 
-    /// Completes on the event loop when nothing of this connection is left.
+    /// Completes on the event loop when the connection has released all its resources.
     private final CompletableFuture<Void> cleanupDone = new CompletableFuture<>();
 
     private boolean throttled;
 
-    /// See [PublisherBlocker#leaderless].
+    /// See [PublisherBlocker#setLeaderless].
     private boolean leaderless;
 
     AmqpOpenConnection(
@@ -76,7 +77,7 @@ final class AmqpOpenConnection {
         shared.messaging().clients().onOpened(view);
     }
 
-    // Frames.
+    // Frame handling.
 
     void onFrame(int type, int number, ByteBuf payload) throws AmqpException {
         AmqpChannel channel = channels.get(number);
@@ -110,7 +111,7 @@ final class AmqpOpenConnection {
         out().channelOpenOk(number);
     }
 
-    /// The number is free again.
+    /// Frees the channel number for reuse.
     void removeChannel(AmqpChannel channel) {
         channels.remove(channel.number());
         view.channels(List.copyOf(channels.values()));
@@ -145,9 +146,9 @@ final class AmqpOpenConnection {
         connection.scheduleIteration();
     }
 
-    // Errors and the end.
+    // Errors and closing.
 
-    /// @return false if there is no such channel: then the connection must close
+    /// @return false if the channel does not exist, in which case the connection must close
     boolean closeChannel(int number, int failedMethodId, AmqpException error) {
         AmqpChannel channel = channels.get(number);
         if (channel == null || channel.isClosed()) {
@@ -158,14 +159,15 @@ final class AmqpOpenConnection {
         return true;
     }
 
-    /// A method of a channel failed, perhaps later than it was read.
+    /// Handles the failure of a channel method, possibly in a later iteration than the one that
+    /// read it.
     void fail(AmqpChannel channel, int failedMethodId, AmqpException error) {
         if (!channel.isClosed()) {
             connection.fail(channel.number(), failedMethodId, error);
         }
     }
 
-    /// Gives everything back: consumers end, what is unsettled returns, exclusive queues go. Idempotent.
+    /// Cancels consumers, requeues unacked messages and deletes exclusive queues. Idempotent.
     void release() {
         if (released) {
             return;
@@ -189,13 +191,14 @@ final class AmqpOpenConnection {
         return released;
     }
 
-    /// `done` runs when nothing of this connection is left: what it held is back, its exclusive queues are gone, and those that nobody else consumes and
-    /// that are deleted then. So a client that comes again does not meet its own traces.
+    /// Runs `done` once unacked messages are requeued and the connection's exclusive queues and
+    /// unused auto-delete queues are deleted. A client that reconnects therefore finds nothing left
+    /// over from this connection.
     void whenReleased(Runnable done) {
         cleanupDone.thenRun(done);
     }
 
-    // Turns.
+    // Iterations.
 
     void markDirty(AmqpChannel channel) {
         dirtyChannels.add(channel);
@@ -203,7 +206,8 @@ final class AmqpOpenConnection {
     }
 
     void finishIteration() {
-        // Work may make a channel dirty again: what it added to its inbox only, so this ends.
+        // Draining can mark a channel dirty again, but only for commands already in its inbox, so
+        // the loop terminates.
         while (!dirtyChannels.isEmpty()) {
             List<AmqpChannel> batch = new ArrayList<>(dirtyChannels);
             dirtyChannels.clear();
@@ -215,7 +219,7 @@ final class AmqpOpenConnection {
         session.flush();
     }
 
-    /// Whether every method is carried out and every publish answered.
+    /// Whether all methods are executed and all publishes have completed.
     boolean isIdle() {
         for (AmqpChannel channel : channels.values()) {
             if (!channel.isIdle()) {
@@ -225,7 +229,7 @@ final class AmqpOpenConnection {
         return true;
     }
 
-    /// Whether no more may be read now.
+    /// Whether backpressure requires pausing reads.
     boolean shouldPauseReads() {
         return inboxMethods > AmqpLimits.INBOX_METHODS
                 || inboxBytes > AmqpLimits.INBOX_BYTES
@@ -281,7 +285,7 @@ final class AmqpOpenConnection {
 
     // Deliveries.
 
-    /// A delivery was written and is not flushed.
+    /// Counts a delivery that is encoded but not yet flushed.
     void recordUnflushedDelivery(int bodyBytes) {
         unwritten += ConnectionWindow.cost(bodyBytes);
     }
@@ -298,7 +302,7 @@ final class AmqpOpenConnection {
         }
     }
 
-    /// The alarm rings, or ends.
+    /// Called when the resource alarm is raised or cleared.
     void onAlarmChanged() {
         blocker.update();
         view.setBlocked(blocker.isBlocked());
@@ -309,9 +313,10 @@ final class AmqpOpenConnection {
         connection.scheduleIteration();
     }
 
-    /// A message is about to be published by this connection.
+    /// Records that this connection is about to publish.
     ///
-    /// @return whether it must wait until the alarm ends, and everything behind it on its channel
+    /// @return whether the publish, and every later command on its channel, must wait until the
+    ///     alarm clears
     boolean mustBlockPublish() {
         boolean before = blocker.isBlocked();
         boolean now = blocker.onPublish();
@@ -323,7 +328,7 @@ final class AmqpOpenConnection {
         return now;
     }
 
-    // What channels need.
+    // Accessors for channels.
 
     MethodWriter out() {
         return connection.transport().out();
@@ -369,7 +374,8 @@ final class AmqpOpenConnection {
         return exclusiveQueues;
     }
 
-    /// Runs it after so long, when nothing is left of clients that are gone by then.
+    /// Runs the action after `waitMs`, once the connections closed by then have released their
+    /// resources.
     void runAfterCleanup(long waitMs, Runnable action) {
         connection.runAfterCleanup(waitMs, action);
     }
@@ -378,7 +384,7 @@ final class AmqpOpenConnection {
         connection.runOnEventLoop(action);
     }
 
-    /// The virtual host at this moment.
+    /// Returns the current view of the virtual host.
     ///
     /// @throws AmqpException 320 if it was deleted
     VhostView vhost() throws AmqpException {

@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `basic.publish` and confirms of one channel. Event loop only, but for the numbers whose names end in `Now`.
+/// Handles `basic.publish` and publisher confirms for one channel. Confined to the event loop,
+/// except for [#publishedCount] and [#unconfirmedCount].
 final class AmqpPublishHandler implements PublishListener {
 
-    /// A publish that the client is not told of.
+    /// The tag of a publish that needs no confirm.
     private static final long NO_CONFIRM_TAG = 0;
 
     private final AmqpChannel channel;
@@ -28,7 +29,7 @@ final class AmqpPublishHandler implements PublishListener {
     private final AmqpPublishValidator validator;
     private final HeldPublishHandler holds;
 
-    /// `null`: nothing is traced.
+    /// `null` if tracing is disabled.
     private final @Nullable PublishSpans spans;
 
     private final ChannelPublishStats stats;
@@ -66,7 +67,7 @@ final class AmqpPublishHandler implements PublishListener {
         return confirming;
     }
 
-    /// Publishes that messaging has not answered.
+    /// The number of publishes that the messaging domain has not completed.
     int pendingCount() {
         return pendingCount;
     }
@@ -92,7 +93,7 @@ final class AmqpPublishHandler implements PublishListener {
         }
     }
 
-    /// @return whether the content is kept for a transaction
+    /// @return whether a transaction retains the content
     private boolean publish(AmqpContent content) throws AmqpException {
         published.add(1);
         BasicPublish publish = content.publish();
@@ -193,7 +194,7 @@ final class AmqpPublishHandler implements PublishListener {
         confirmImmediately();
     }
 
-    /// `basic.return` of a message that no queue takes; goes out before its confirm.
+    /// Sends `basic.return` for an unroutable message, before its confirm.
     void sendReturn(AmqpContent content) {
         channel.out()
                 .basicReturn(
@@ -234,7 +235,7 @@ final class AmqpPublishHandler implements PublishListener {
         }
     }
 
-    /// A transaction brings a message to that many queues.
+    /// Records the stats of a transactional publish that is routed to the given number of queues.
     void recordTransactionalPublish(AmqpContent content, int queues) {
         if (queues > 0) {
             stats.recordRouted(content.publish().exchange(), queues);
@@ -251,7 +252,7 @@ final class AmqpPublishHandler implements PublishListener {
         }
     }
 
-    /// The channel ends.
+    /// Flushes the stats and ends pending spans when the channel closes.
     void close() {
         stats.flush();
         if (spans != null) {

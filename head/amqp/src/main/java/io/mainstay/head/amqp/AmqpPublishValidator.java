@@ -15,9 +15,9 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Looks at the properties of a message that mean something to the broker: user-id, expiration, reply-to, the two headers of
-/// [PublishId], `x-fence`, and `CC` and `BCC`.
-/// Headers are read only if there are any.
+/// Validates the message properties that the broker interprets: user-id, expiration, reply-to, the
+/// two [PublishId] headers, `x-fence`, `CC` and `BCC`. Headers are decoded only if the message has
+/// any.
 final class AmqpPublishValidator {
 
     private static final String CC = "CC";
@@ -32,7 +32,7 @@ final class AmqpPublishValidator {
         this.consumeHandler = consumeHandler;
     }
 
-    /// Checks the properties and tells the content what they mean.
+    /// Validates the properties and stores the parsed values in the content.
     void check(AmqpContent content) throws AmqpException {
         MessageProperties properties = content.parsedProperties();
         if (properties.has(Property.USER_ID)) {
@@ -51,7 +51,8 @@ final class AmqpPublishValidator {
         }
     }
 
-    /// A publisher may say under which lock it works: it is refused when others have had that since.
+    /// Checks the optional fencing token. The publish is rejected if another client has acquired
+    /// the lock since.
     private void checkFencingToken(FieldTable headers) throws AmqpException {
         Object fence = headers.get(FENCE);
         if (fence == null) {
@@ -110,7 +111,7 @@ final class AmqpPublishValidator {
         if (end < expiration.length()) {
             throw invalidExpiration(expiration, "{leftover_string,\"" + expiration.substring(end) + "\"}");
         }
-        // A short string has room for numbers that no long holds.
+        // A short string can hold numbers that overflow a long.
         BigInteger ms = new BigInteger(expiration);
         if (ms.signum() < 0) {
             throw invalidExpiration(expiration, "{value_negative," + ms + "}");
@@ -121,7 +122,7 @@ final class AmqpPublishValidator {
         return ms.longValue();
     }
 
-    /// Where an integer at the start of the text ends, a sign before it included.
+    /// Returns the end index of the optionally signed integer at the start of the string.
     private static int digitsEnd(String text) {
         int at = text.startsWith("-") || text.startsWith("+") ? 1 : 0;
         while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
@@ -130,7 +131,7 @@ final class AmqpPublishValidator {
         return at;
     }
 
-    /// @param reason as RabbitMQ prints it
+    /// @param reason in RabbitMQ's format
     private static AmqpException invalidExpiration(String expiration, String reason) {
         return new AmqpException(
                 ReplyCode.PRECONDITION_FAILED,
@@ -146,7 +147,7 @@ final class AmqpPublishValidator {
         return key;
     }
 
-    /// The further routing keys in CC and BCC.
+    /// Returns the additional routing keys from the CC and BCC headers.
     List<String> extraRoutingKeys(AmqpContent content) throws AmqpException {
         MessageProperties properties = content.parsedProperties();
         if (!properties.has(Property.HEADERS)) {

@@ -6,14 +6,14 @@ import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostView;
 
-/// Names of queues and exchanges, with RabbitMQ's sentences for those that are not.
+/// Validates and resolves queue and exchange names, with RabbitMQ's error messages.
 final class AmqpResourceNames {
 
     private static final String RESERVED_PREFIX = "amq.";
 
     private AmqpResourceNames() {}
 
-    /// RabbitMQ drops line ends in names.
+    /// Removes line breaks from a name, as RabbitMQ does.
     static String stripLineBreaks(String name) {
         return name.indexOf('\n') < 0 && name.indexOf('\r') < 0
                 ? name
@@ -38,12 +38,12 @@ final class AmqpResourceNames {
         return exchange;
     }
 
-    /// A queue as RabbitMQ's sentences name it.
+    /// Formats a queue as in RabbitMQ's error messages.
     static String describe(QueueView queue) {
         return "queue '%s' in vhost '%s'".formatted(queue.name(), queue.vhost());
     }
 
-    /// What a client may not do with a stream.
+    /// Creates the error for an operation that streams do not support.
     static AmqpException unsupportedByStreams(String operation, QueueView queue) {
         return new AmqpException(
                 ReplyCode.NOT_IMPLEMENTED,
@@ -59,7 +59,7 @@ final class AmqpResourceNames {
         }
     }
 
-    /// Of an exchange that shall be deleted.
+    /// Rejects the deletion of a system exchange.
     static void checkNotSystemExchange(VhostView vhost, String exchange) throws AmqpException {
         if (exchange.startsWith(RESERVED_PREFIX)) {
             throw new AmqpException(

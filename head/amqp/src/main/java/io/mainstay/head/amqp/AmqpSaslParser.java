@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// Reads what a client answers to a SASL mechanism.
+/// Parses a client's SASL response into credentials.
 final class AmqpSaslParser {
 
     static final String PLAIN = "PLAIN";
@@ -19,7 +19,8 @@ final class AmqpSaslParser {
 
     private AmqpSaslParser() {}
 
-    /// RFC 4616: authorization identity, user and password, each after a zero byte but the first; `null` if it is not that.
+    /// Parses RFC 4616: authorization identity, user and password, separated by zero bytes. Returns
+    /// `null` if the response is malformed.
     static AuthCredentials.@Nullable Basic parsePlain(byte[] response) {
         String text = new String(response, StandardCharsets.UTF_8);
         int user = text.indexOf('\0');
@@ -31,7 +32,8 @@ final class AmqpSaslParser {
                 text.substring(user + 1, password), text.substring(password + 1));
     }
 
-    /// AMQP's own: a field table without its length; `null` if it is not that.
+    /// Parses AMQPLAIN: a field table without its length prefix. Returns `null` if the response is
+    /// malformed.
     static AuthCredentials.@Nullable Basic parseAmqplain(byte[] response) {
         ByteBuffer table =
                 ByteBuffer.allocate(4 + response.length).putInt(response.length).put(response);
@@ -42,7 +44,7 @@ final class AmqpSaslParser {
                     ? new AuthCredentials.Basic(user, password)
                     : null;
         } catch (FieldTableException e) {
-            // Credentials that cannot be read are no credentials: the login is refused.
+            // Malformed credentials count as missing, so the login is rejected.
             return null;
         }
     }

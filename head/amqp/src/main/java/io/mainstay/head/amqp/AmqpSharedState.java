@@ -9,9 +9,9 @@ import io.mainstay.platform.Clock;
 
 import java.util.function.IntSupplier;
 
-/// What all connections of the head share.
+/// The services and state shared by all connections of the AMQP listener.
 ///
-/// @param openSockets that are open now
+/// @param openSockets supplies the current number of open sockets
 record AmqpSharedState(
         AmqpHeadConfig config,
         Messaging messaging,

@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
-/// Changes of the topology, asked from the event loop and answered on it. What is not known to have happened is asked again: every change may be.
+/// Submits topology changes from the event loop and delivers their outcomes on it. A change with an
+/// unknown outcome is retried, which is safe for every change.
 final class AmqpTopologyCalls {
 
     private static final Logger LOG = LoggerFactory.getLogger(AmqpTopologyCalls.class);
@@ -29,17 +30,19 @@ final class AmqpTopologyCalls {
         this.connection = connection;
     }
 
-    /// `done` runs once, on the event loop, also after the connection has ended.
+    /// `done` runs once, on the event loop, even after the connection has closed.
     void change(TopologyChange change, Consumer<TopologyOutcome> done) {
         change(change, MAX_ATTEMPTS, done);
     }
 
-    /// `done` runs on the event loop when this node shows what was changed at others, if that can be known.
+    /// Runs `done` on the event loop once this node reflects the changes made on other nodes, if
+    /// that can be determined.
     void refresh(Runnable done) {
         topology.awaitLatest().whenComplete((ignored, error) -> runOnEventLoop("topology refresh", done));
     }
 
-    /// The connection ends: its exclusive queues go. Nothing is asked again from now on, so that this stays the last word.
+    /// Deletes the exclusive queues of the closed connection. Disables retries, so that this
+    /// remains the connection's last change.
     void onConnectionClosed(String owner, Runnable done) {
         closed = true;
         topology.onConnectionClosed(owner).whenComplete((outcome, error) -> runOnEventLoop(owner, done));
@@ -78,7 +81,7 @@ final class AmqpTopologyCalls {
         }
     }
 
-    /// The error of AMQP for a reason of messaging.
+    /// Maps a rejection reason of the messaging domain to an AMQP error.
     static AmqpException toAmqpException(Reason reason, String message) {
         ReplyCode code =
                 switch (reason) {

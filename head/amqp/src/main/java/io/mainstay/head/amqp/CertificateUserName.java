@@ -14,10 +14,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 
-/// The user that a client's certificate names.
+/// Extracts the user name from a client certificate.
 final class CertificateUserName {
 
-    /// Attributes that RFC 4514 does not name and RabbitMQ writes so.
+    /// RabbitMQ's names for the attributes that RFC 4514 does not name.
     private static final Map<String, String> RABBIT_ATTRIBUTE_NAMES =
             Map.of(
                     "2.5.4.4", "SN",
@@ -31,7 +31,8 @@ final class CertificateUserName {
 
     private CertificateUserName() {}
 
-    /// `null` if the client showed no certificate, or one without that name: then it has other mechanisms.
+    /// Returns `null` if the client presented no certificate, or one without that name. The client
+    /// can then use other mechanisms.
     static @Nullable String of(SSLSession session, LoginName source) {
         try {
             X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];

@@ -19,10 +19,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One consumer of a channel: deliveries to frames, settles to ranges of sequences. Event loop only.
+/// A consumer on a channel. Writes deliveries as frames and batches settlements into sequence
+/// ranges. Confined to the event loop.
 final class ChannelConsumer implements DeliveryListener {
 
-    /// No sequence has this number.
+    /// Sentinel that is never a valid sequence number.
     private static final long NONE = -1;
 
     private final AmqpChannel channel;
@@ -34,7 +35,7 @@ final class ChannelConsumer implements DeliveryListener {
     private final ChannelWindow window;
     private final ChannelWindow.ConsumerShare share;
 
-    /// The how many-th delivery of its channel came last.
+    /// The channel's delivery count at this consumer's most recent delivery.
     private long lastServedAt;
 
     /// Written on the event loop.
@@ -42,22 +43,23 @@ final class ChannelConsumer implements DeliveryListener {
 
     private boolean subscribed;
 
-    /// Deliveries that are not settled, and whether their sequences grew with every one of them.
+    /// The number of unacked deliveries, and whether their sequence numbers are strictly
+    /// increasing.
     private int unackedCount;
 
     private boolean ordered = true;
     private long lastDelivered = NONE;
 
-    /// A range of sequences that are to be settled together, and how many deliveries are in it.
+    /// The current range of sequence numbers to settle, and the number of deliveries in the batch.
     private long rangeStart = NONE;
 
     private long rangeEnd = NONE;
     private int batchCount;
 
-    /// Ranges before it that are to be settled with it; mostly there are none.
+    /// Earlier ranges of the same batch, usually none.
     private final List<Long> earlierRanges = new ArrayList<>();
 
-    /// What the client asked for.
+    /// The options from the client's `basic.consume`.
     record Options(
             String tag,
             boolean autoAck,
@@ -100,7 +102,7 @@ final class ChannelConsumer implements DeliveryListener {
         handle = newHandle;
     }
 
-    /// Any thread.
+    /// Thread-safe.
     ConsumerInfo info() {
         QueueConsumer consumer = handle;
         return new ConsumerInfo(
@@ -136,7 +138,8 @@ final class ChannelConsumer implements DeliveryListener {
                 reason,
                 it -> {
                     AmqpException error = AmqpTopologyCalls.toAmqpException(it, message);
-                    // The queue refuses nobody but who wants to be alone, or meets such a one.
+                    // A queue denies access only when the new consumer or an existing one is
+                    // exclusive.
                     boolean heldByOther = it == TopologyOutcome.Reason.ACCESS_REFUSED;
                     throw new AmqpException(error.code(), message, heldByOther);
                 });
@@ -193,7 +196,7 @@ final class ChannelConsumer implements DeliveryListener {
         }
         consumeHandler.removeConsumer(this);
         if (!subscribed) {
-            // It ended before it began: the client waits for an answer.
+            // Cancelled before the subscription completed: the client still waits for a response.
             onRejected(consumer, TopologyOutcome.Reason.NOT_FOUND, reason);
             return;
         }
@@ -215,14 +218,14 @@ final class ChannelConsumer implements DeliveryListener {
                                         .formatted(channel.number(), timeoutMs)));
     }
 
-    /// A transaction settles a delivery: what is settled beside it must not be a range with that one in it.
+    /// Called when a transaction holds a settlement. Later ranges must not span that delivery.
     void markUnordered() {
         ordered = false;
     }
 
-    /// Notes a delivery to be settled by [#flushSettleBatch]. A range may skip sequences that this
-    /// consumer does not have; as long as sequences grow with tags, it can have none between two
-    /// that are settled together.
+    /// Adds a delivery to the batch that [#flushSettleBatch] settles. A range may span sequence
+    /// numbers that this consumer does not hold. As long as sequence numbers increase with delivery
+    /// tags, it holds none between two deliveries that are settled together.
     void addToSettleBatch(long sequence) {
         boolean extendsRange = rangeEnd != NONE && (sequence == rangeEnd + 1 || (ordered && sequence > rangeEnd));
         if (!extendsRange) {
@@ -236,9 +239,9 @@ final class ChannelConsumer implements DeliveryListener {
         batchCount++;
     }
 
-    /// Gives the channel's window what was noted.
+    /// Returns the batch's capacity to the channel window.
     ///
-    /// @return whether another consumer waits for the room that this made
+    /// @return whether another consumer waits for the freed capacity
     boolean releaseWindow() {
         int deliveries = batchCount;
         batchCount = 0;
@@ -246,7 +249,7 @@ final class ChannelConsumer implements DeliveryListener {
         return window.onSettled(deliveries);
     }
 
-    /// Settles what was noted.
+    /// Settles all deliveries in the batch.
     void flushSettleBatch(Settlement settlement) {
         QueueConsumer consumer = handle;
         if (rangeStart != NONE && consumer != null) {
@@ -263,7 +266,7 @@ final class ChannelConsumer implements DeliveryListener {
         rangeEnd = NONE;
     }
 
-    /// One delivery was settled by a transaction.
+    /// Records that a transaction settled one delivery.
     void onSettledByTransaction() {
         unackedCount--;
         window.onSettled(1);
@@ -292,7 +295,7 @@ final class ChannelConsumer implements DeliveryListener {
         }
     }
 
-    /// Ends it; `done` runs when no delivery comes any more.
+    /// Cancels the consumer. `done` runs after the last delivery.
     void cancel(Runnable done) {
         if (handle == null) {
             done.run();

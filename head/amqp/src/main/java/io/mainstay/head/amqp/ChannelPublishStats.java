@@ -3,8 +3,8 @@ package io.mainstay.head.amqp;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.TrafficCounters.Counter;
 
-/// What one channel published in this turn; [TrafficCounters] hears of it at the turn's end. Event
-/// loop only.
+/// Accumulates a channel's publish stats during one iteration and flushes them to [TrafficCounters]
+/// at its end. Confined to the event loop.
 final class ChannelPublishStats {
 
     private final TrafficCounters traffic;
@@ -16,7 +16,7 @@ final class ChannelPublishStats {
     private long routed;
     private long confirmed;
 
-    /// The exchange of the latest message: most channels publish to one.
+    /// The exchange of the most recent message. Most channels publish to only one.
     private String exchange = "";
 
     private TrafficCounters.ExchangeCounters exchangeStats;
@@ -38,14 +38,14 @@ final class ChannelPublishStats {
         sizes[TrafficCounters.sizeBucket(bodyBytes)]++;
     }
 
-    /// It goes to that many queues.
+    /// Records a message that was routed to the given number of queues.
     void recordRouted(String exchangeName, int queues) {
         switchExchange(exchangeName);
         out += queues;
         routed += queues;
     }
 
-    /// It reached no queue.
+    /// Records a message that was routed to no queue.
     void recordUnroutable(boolean returned) {
         traffic.increment(returned ? Counter.RETURNED : Counter.DROPPED);
     }

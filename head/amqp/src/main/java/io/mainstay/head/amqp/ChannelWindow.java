@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// What a channel's consumers may have unsettled together (`basic.qos` with `global`), within what their connection may have unwritten and the node in hand.
+/// Limits the unacked deliveries of all consumers on a channel (`basic.qos` with `global`). Also
+/// enforces the connection's limit on unwritten bytes and the node's limit on unacked deliveries.
 /// Thread-safe.
 final class ChannelWindow implements DeliveryWindow {
 
-    /// Of a channel that has ended: whatever is settled behind that, it stays below 0.
+    /// The count of a closed channel. It stays negative regardless of later settlements.
     private static final int CLOSED = Integer.MIN_VALUE / 2;
 
     private final ConnectionWindow connection;
@@ -20,10 +21,10 @@ final class ChannelWindow implements DeliveryWindow {
     private final AtomicBoolean hasWaiters = new AtomicBoolean();
     private final DeliveryWindow autoAckWindow = new AutoAckWindow();
 
-    /// 0: no limit.
+    /// The global prefetch count, or 0 for no limit.
     private volatile int limit;
 
-    /// Whose turn it is to take what room there is; `null`: that of all.
+    /// The only consumer that may take capacity, or `null` if all may.
     private volatile @Nullable ConsumerShare reservedFor;
 
     ChannelWindow(ConnectionWindow connection, NodeUnackedLimit nodeLimit) {
@@ -62,7 +63,8 @@ final class ChannelWindow implements DeliveryWindow {
         return current >= 0 && (max == 0 || current < max) && !exceedsNodeLimit(current);
     }
 
-    /// Room that comes between this and the next try is seen by one of the two sides.
+    /// Registers for a wakeup. If capacity is freed between this call and the next attempt, one of
+    /// the two threads sees it.
     private void registerWaiter() {
         hasWaiters.set(true);
         if (nodeLimit.isFull()) {
@@ -70,11 +72,11 @@ final class ChannelWindow implements DeliveryWindow {
         }
     }
 
-    /// The window as one consumer sees it: others do not take the room while it [has its
-    /// turn][#reserveFor].
+    /// One consumer's view of the window. Other consumers cannot take capacity while it is
+    /// [reserved][#reserveFor] for this one.
     final class ConsumerShare implements DeliveryWindow {
 
-        /// There was no room for it since it took some, or had its turn.
+        /// Whether this consumer was denied capacity since its last acquisition or reservation.
         private volatile boolean waiting;
 
         @Override
@@ -112,10 +114,10 @@ final class ChannelWindow implements DeliveryWindow {
         return new ConsumerShare();
     }
 
-    /// Nobody else takes room from here on. Whoever ends that tells all others: they may have tried
-    /// meanwhile.
+    /// Reserves all capacity for one consumer. The caller that ends the reservation must notify the
+    /// other consumers, which may have been denied meanwhile.
     ///
-    /// @param share `null`: everybody may
+    /// @param share the consumer, or `null` to end the reservation
     void reserveFor(@Nullable ConsumerShare share) {
         if (share != null) {
             share.waiting = false;
@@ -123,7 +125,8 @@ final class ChannelWindow implements DeliveryWindow {
         reservedFor = share;
     }
 
-    /// For consumers that do not acknowledge: they wait while the channel holds its most, and add nothing to it.
+    /// The window for auto-ack consumers. They wait while the channel is at its limit, but do not
+    /// count toward it.
     DeliveryWindow autoAckWindow() {
         return autoAckWindow;
     }
@@ -139,7 +142,7 @@ final class ChannelWindow implements DeliveryWindow {
             return !mustWait() && connection.hasCapacity();
         }
 
-        /// Whether the channel holds its most.
+        /// Whether the channel is at its limit. If so, registers for a wakeup.
         private boolean mustWait() {
             if (!isFull()) {
                 return false;
@@ -171,7 +174,7 @@ final class ChannelWindow implements DeliveryWindow {
         return false;
     }
 
-    /// Whether the node has too many in hand and this channel its share.
+    /// Whether the node is at its unacked limit and this channel has used its guaranteed minimum.
     private boolean exceedsNodeLimit(int current) {
         return current >= NodeUnackedLimit.MIN_PER_CHANNEL && nodeLimit.isFull();
     }
@@ -181,7 +184,7 @@ final class ChannelWindow implements DeliveryWindow {
         updateNodeCount(before, before + deliveries);
     }
 
-    /// Each change is counted by who made it, so all of them add up whatever their order.
+    /// Each thread reports its own change, so the total is correct in any order.
     private void updateNodeCount(int before, int after) {
         long steps = steps(after) - steps(before);
         if (steps != 0) {
@@ -193,7 +196,7 @@ final class ChannelWindow implements DeliveryWindow {
         return Math.max(0, deliveries) / NodeUnackedLimit.STEP;
     }
 
-    /// The channel ends: it gets nothing more, and what it has goes back.
+    /// Closes the window. It grants no more capacity and returns its count to the node limit.
     void close() {
         int before = unacked.getAndSet(CLOSED);
         nodeLimit.removeWaiter(this);
@@ -207,18 +210,18 @@ final class ChannelWindow implements DeliveryWindow {
         wakeWaiters();
     }
 
-    /// There is room again: whoever was refused tries again.
+    /// Lets the consumers that were denied capacity retry.
     void wakeWaiters() {
         if (hasWaiters.compareAndSet(true, false)) {
             connection.wakeWaiters();
         }
     }
 
-    /// @return whether somebody waits for the room that this made
+    /// @return whether a consumer waits for the freed capacity
     boolean onSettled(int deliveries) {
         adjust(-deliveries);
         if (hasWaiters.get() && exceedsNodeLimit(unacked.get())) {
-            // Its consumers need not ask with each acknowledgement.
+            // Wait for the node limit, so that consumers do not retry on every ack.
             nodeLimit.addWaiter(this);
             if (exceedsNodeLimit(unacked.get())) {
                 return false;
@@ -227,8 +230,8 @@ final class ChannelWindow implements DeliveryWindow {
         return hasWaiters.compareAndSet(true, false);
     }
 
-    /// @param max 0: no limit
-    /// @return whether somebody may wait for the room that this made
+    /// @param max the global prefetch count, or 0 for no limit
+    /// @return whether a consumer may be waiting for the added capacity
     boolean limit(int max) {
         limit = max;
         return hasWaiters.compareAndSet(true, false);

@@ -12,29 +12,31 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/// Clients that are gone and that still hold something: an exclusive queue, a place among the connections of a user. Who comes right after them, most often
-/// the same client, waits for their end in place of being refused. Thread-safe.
+/// Tracks closed connections that still hold resources, such as an exclusive queue or a slot of a
+/// user's connection limit. A client that connects right afterwards, usually the same one, waits
+/// for the cleanup instead of being rejected. Thread-safe.
 final class ConnectionCleanupTracker {
 
-    /// Longer than any end takes while the node is well.
+    /// Longer than any cleanup takes on a healthy node.
     private static final long MAX_WAIT_MS = 5_000;
 
-    /// An event loop looks at its sockets between two timers, and only then.
+    /// An event loop is only certain to poll its sockets between two consecutive timers.
     private static final long TIMER_MS = 1;
 
     private final Set<CompletableFuture<Void>> pendingCleanups = ConcurrentHashMap.newKeySet();
 
-    /// A client is gone.
+    /// Registers a closed connection.
     ///
-    /// @param done completes when nothing is left of what it held
+    /// @param done completes when the connection has released all its resources
     void register(CompletableFuture<Void> done) {
         pendingCleanups.add(done);
         done.whenComplete((ignored, error) -> pendingCleanups.remove(done));
     }
 
-    /// Looks at all sockets, and waits for the ends of those that are closed by now.
+    /// Lets every event loop poll its sockets, then waits for the cleanup of the connections found
+    /// closed.
     ///
-    /// @param callerLoop event loop of who waits: the others lie beside it
+    /// @param callerLoop the caller's event loop; the other loops are in the same group
     /// @param then runs on any thread, after [#MAX_WAIT_MS] at the latest
     void awaitCleanup(EventExecutor callerLoop, Runnable then) {
         EventExecutorGroup parent = callerLoop.parent();
@@ -51,7 +53,8 @@ final class ConnectionCleanupTracker {
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
     }
 
-    /// Completes when the loop has asked the system for closed sockets, after this call, and has told their connections.
+    /// Completes once the loop has polled the OS for closed sockets after this call and has
+    /// notified their connections.
     private static CompletableFuture<Void> awaitSocketPoll(EventExecutor loop) {
         CompletableFuture<Void> polled = new CompletableFuture<>();
         Runnable last = () -> loop.execute(() -> polled.complete(null));

@@ -15,7 +15,7 @@ import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 
-/// A connection for people who look. Thread-safe.
+/// Exposes an AMQP connection to monitoring and management APIs. Thread-safe.
 final class ConnectionView implements ClientConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionView.class);
@@ -38,7 +38,7 @@ final class ConnectionView implements ClientConnection {
         this.local = toInetAddress(connection.transport().context().channel().localAddress());
     }
 
-    /// A socket that broke has no address.
+    /// Falls back to a placeholder, because a broken socket has no address.
     private static InetSocketAddress toInetAddress(SocketAddress address) {
         return address instanceof InetSocketAddress inet
                 ? inet
@@ -53,7 +53,7 @@ final class ConnectionView implements ClientConnection {
         blocked = value;
     }
 
-    /// Its publishes wait for the consumers of a queue.
+    /// Records whether publishes are throttled to let a queue's consumers catch up.
     void setFlow(boolean value) {
         flow = value;
     }

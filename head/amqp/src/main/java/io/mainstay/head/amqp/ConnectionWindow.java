@@ -5,14 +5,16 @@ import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Bounds the deliveries of a connection that are not written to its socket: a client that does not read costs no memory beyond it. Thread-safe.
+/// Limits the size of a connection's deliveries that are not yet written to its socket. This bounds
+/// the memory used by a client that does not read. Thread-safe.
 final class ConnectionWindow implements DeliveryWindow {
 
     private final AtomicLong used = new AtomicLong();
     private final AtomicBoolean hasWaiters = new AtomicBoolean();
     private final Runnable onOpened;
 
-    /// @param onOpened runs on any thread when there is room again after somebody was refused
+    /// @param onOpened runs on any thread when capacity becomes available after a consumer was
+    ///     denied
     ConnectionWindow(Runnable onOpened) {
         this.onOpened = onOpened;
     }
@@ -26,12 +28,13 @@ final class ConnectionWindow implements DeliveryWindow {
         if (acquire(bytes)) {
             return true;
         }
-        // Room that comes between these two tries is seen by one of the two sides.
+        // If capacity is freed between the two attempts, one of the two threads sees it.
         hasWaiters.set(true);
         return acquire(bytes);
     }
 
-    /// One delivery may overshoot: a message that is larger than the window must pass as well.
+    /// One delivery may exceed the limit, so that a message larger than the window can still be
+    /// delivered.
     private boolean acquire(int bytes) {
         long current = used.get();
         while (current < AmqpLimits.UNWRITTEN_BYTES) {
@@ -57,7 +60,7 @@ final class ConnectionWindow implements DeliveryWindow {
         onWritten(cost(bytes));
     }
 
-    /// Deliveries of that [#cost] are written.
+    /// Releases the [#cost] of deliveries that have been written.
     void onWritten(long cost) {
         if (used.addAndGet(-cost) < AmqpLimits.UNWRITTEN_BYTES / 2
                 && hasWaiters.compareAndSet(true, false)) {
@@ -65,7 +68,7 @@ final class ConnectionWindow implements DeliveryWindow {
         }
     }
 
-    /// Lets everybody try again.
+    /// Lets all waiting consumers retry.
     void wakeWaiters() {
         onOpened.run();
     }

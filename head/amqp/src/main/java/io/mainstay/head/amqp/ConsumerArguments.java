@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads the arguments of `basic.consume`.
+/// Parses and validates the arguments of `basic.consume`.
 final class ConsumerArguments {
 
     private static final String PRIORITY = "x-priority";
@@ -21,7 +21,7 @@ final class ConsumerArguments {
     private static final String OFFSET = "x-stream-offset";
     private static final Pattern INTERVAL = Pattern.compile("([0-9]{1,9})([YMDhms])");
 
-    /// Beyond any clock, and far from an overflow in milliseconds.
+    /// Larger than any real timestamp, yet far from overflowing when converted to milliseconds.
     private static final long MAX_SECONDS = Long.MAX_VALUE / 1_000_000;
 
     private ConsumerArguments() {}
@@ -42,7 +42,8 @@ final class ConsumerArguments {
         return Math.clamp(number, Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
-    /// Means nothing here, where no consumer hears of another leader.
+    /// Validates `x-cancel-on-ha-failover`. The argument has no effect, because leader changes are
+    /// transparent to consumers.
     static void checkFailover(QueueView queue, FieldTable arguments) throws AmqpException {
         Object value = arguments.get(FAILOVER);
         if (value != null && !(value instanceof Boolean)) {
@@ -53,7 +54,7 @@ final class ConsumerArguments {
         }
     }
 
-    /// What RabbitMQ asks of consumers of a stream, in its words.
+    /// Enforces RabbitMQ's rules for stream consumers, with its error messages.
     static void checkStream(QueueView queue, boolean autoAck, int prefetch, FieldTable arguments)
             throws AmqpException {
         if (queue.type() != QueueView.Type.STREAM) {
@@ -76,9 +77,9 @@ final class ConsumerArguments {
         }
     }
 
-    /// Where a consumer begins; of no meaning for a queue that is no stream.
+    /// Returns the consumer's start offset. It applies to streams only.
     ///
-    /// @param nowMs Unix time from which intervals count back
+    /// @param nowMs the Unix time that intervals are subtracted from
     static StreamOffset offset(QueueView queue, FieldTable arguments, long nowMs)
             throws AmqpException {
         Object value = arguments.get(OFFSET);

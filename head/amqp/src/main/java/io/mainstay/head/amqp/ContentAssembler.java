@@ -13,15 +13,15 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-/// Frames of one channel to commands: a method alone, or a publish with its content header and
-/// body. Event loop only.
+/// Assembles the frames of one channel into commands: a single method, or a publish with its
+/// content header and body. Confined to the event loop.
 ///
-/// What is half here holds room of its connection: see [PartialMessageBudget].
+/// Partially received messages count toward the connection's [PartialMessageBudget].
 final class ContentAssembler {
 
     private static final int CLASS_BASIC = 60;
 
-    /// Class, weight and body size, in front of the properties.
+    /// Size of the class, weight and body size fields that precede the properties.
     private static final int HEADER_BYTES = 12;
 
     private final int messageMaxBytes;
@@ -35,9 +35,9 @@ final class ContentAssembler {
         this.budget = budget;
     }
 
-    /// @param payload not kept, but for slices that are retained
-    /// @return the command that is whole now, or `null` if more must come
-    /// @throws AmqpException 505 if the frame is not what must come next, 406 if the message is too large
+    /// @param payload not kept, except for retained slices
+    /// @return the completed command, or `null` if more frames are needed
+    /// @throws AmqpException 505 if the frame is out of sequence, 406 if the message is too large
     @Nullable AmqpCommand onFrame(int type, ByteBuf payload) throws AmqpException {
         return switch (type) {
             case FrameType.METHOD -> onMethodFrame(payload);
@@ -142,7 +142,7 @@ final class ContentAssembler {
         return new AmqpCommand(MethodId.BASIC_PUBLISH, finished.publish(), finished, finished.retainedBytes());
     }
 
-    /// Forgets what is half here.
+    /// Discards a partially received message.
     void release() {
         if (content != null) {
             content.release();

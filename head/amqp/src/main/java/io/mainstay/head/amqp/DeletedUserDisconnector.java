@@ -8,14 +8,16 @@ import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Closes the connections of users that are removed, in RabbitMQ's words: messaging knows who is connected, and not who is a user. With the first user
-/// of a node whoever came in without being one goes too. A changed password closes nothing, as at RabbitMQ.
+/// Closes the connections of deleted users, with RabbitMQ's message. The messaging domain knows the
+/// connections but not the users. When a node's first user is created, connections of non-users are
+/// closed too. A password change closes nothing, as in RabbitMQ.
 final class DeletedUserDisconnector {
 
     private final AccessControl access;
     private final ClientConnections clients;
 
-    /// When each one was made: a later one of that name is somebody else. Apply thread only.
+    /// Each user's creation time, which distinguishes a re-created user of the same name. Confined
+    /// to the apply thread.
     private Map<String, Long> createdMsByUser;
 
     private DeletedUserDisconnector(AccessControl access, ClientConnections clients) {
@@ -24,7 +26,7 @@ final class DeletedUserDisconnector {
         this.createdMsByUser = currentUsers();
     }
 
-    /// Before clients are let in.
+    /// Starts watching for deleted users. Call it before clients are accepted.
     static void watch(AccessControl access, ClientConnections clients) {
         access.onChange(new DeletedUserDisconnector(access, clients)::onUsersChanged);
     }

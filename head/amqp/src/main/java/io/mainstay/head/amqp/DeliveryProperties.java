@@ -7,7 +7,8 @@ import io.mainstay.messaging.message.MessageProperties;
 
 import java.nio.ByteBuffer;
 
-/// Properties as a consumer sees them: those that were stored, and what RabbitMQ adds for the type of the queue.
+/// Builds the properties that a consumer receives: the stored ones, plus the headers that RabbitMQ
+/// adds for the queue type.
 final class DeliveryProperties {
 
     private static final String DELIVERY_COUNT = "x-delivery-count";

@@ -9,7 +9,8 @@ import io.mainstay.messaging.api.QueueView;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 
-/// The spans of a channel's deliveries until they are settled, by delivery tag. Event loop only.
+/// Tracks the tracing spans of a channel's unacked deliveries by delivery tag. Confined to the
+/// event loop.
 final class DeliverySpans {
 
     private final MessageSpanFactory traces;
@@ -20,7 +21,7 @@ final class DeliverySpans {
     }
 
     /// @param method see [MessageSpanFactory#startDelivery]
-    /// @param autoAck it is settled already
+    /// @param autoAck whether the delivery is already settled
     void onDelivered(QueueView queue, Delivery delivery, String method, long tag, boolean autoAck) {
         MessageSpan span = traces.startDelivery(queue, delivery, method, tag);
         if (span == null) {
@@ -45,7 +46,7 @@ final class DeliverySpans {
         }
     }
 
-    /// The channel ends: what it has not settled goes back.
+    /// Ends all open spans as requeued.
     void onChannelClosed() {
         unsettled.values().forEach(span -> span.end(Outcome.REQUEUED));
         unsettled.clear();

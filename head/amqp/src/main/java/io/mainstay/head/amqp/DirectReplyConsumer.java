@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.RejectedExecutionException;
 
-/// A channel's consumer of direct replies. Event loop only, but for [#onReply].
+/// A channel's consumer of direct replies. Confined to the event loop, except for [#onReply].
 final class DirectReplyConsumer implements DirectReplyRouter.Receiver {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectReplyConsumer.class);
@@ -41,7 +41,8 @@ final class DirectReplyConsumer implements DirectReplyRouter.Receiver {
         channel.connection().shared().replies().remove(key);
     }
 
-    /// Any thread. A reply to a client that does not read what it has is dropped, as one to a client that has gone.
+    /// Thread-safe. Drops the reply if the client is not reading its socket, just as if it had
+    /// disconnected.
     @Override
     public void onReply(StoredMessage message) {
         if (!channel.connection().window().tryAcquire(message.bodyBytes())) {

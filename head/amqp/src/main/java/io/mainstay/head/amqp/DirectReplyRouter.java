@@ -10,15 +10,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// RabbitMQ's direct reply-to: a consumer of the pseudo queue [#QUEUE] is reached by a name that only those know to whom it wrote. No queue is
-/// involved, and a reply to nobody is unroutable. The name ends with the node at which its client is. Thread-safe.
+/// Implements RabbitMQ's direct reply-to. A consumer of the pseudo-queue [#QUEUE] gets a secret
+/// routing key, known only to the recipients of its requests. No queue is involved, and a reply
+/// without a receiver is unroutable. The key ends with the id of the client's node. Thread-safe.
 final class DirectReplyRouter implements DirectReplyForwarder.LocalReplyReceiver {
 
     static final String QUEUE = "amq.rabbitmq.reply-to";
 
     private static final String PREFIX = QUEUE + ".";
 
-    /// Who waits for replies. Called on any thread.
+    /// Receives direct replies. Called on any thread.
     interface Receiver {
         void onReply(StoredMessage message);
     }
@@ -29,7 +30,7 @@ final class DirectReplyRouter implements DirectReplyForwarder.LocalReplyReceiver
     private final DirectReplyForwarder remote;
     private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
 
-    /// Of a node without others.
+    /// Creates a router for a single node.
     DirectReplyRouter() {
         this(DirectReplyForwarder.NONE);
     }
@@ -38,7 +39,7 @@ final class DirectReplyRouter implements DirectReplyForwarder.LocalReplyReceiver
         this.remote = remote;
     }
 
-    /// The routing key by which the receiver is reached from now on.
+    /// Registers the receiver and returns its routing key.
     String register(Receiver receiver) {
         String key = PREFIX + Secrets.text(16) + "." + remote.localNodeId();
         receivers.put(key, receiver);
@@ -53,7 +54,7 @@ final class DirectReplyRouter implements DirectReplyForwarder.LocalReplyReceiver
         return name.startsWith(PREFIX);
     }
 
-    /// The other node that the name speaks of, or -1.
+    /// Returns the remote node id in the key, or -1 if the key names none.
     private int remoteNodeOf(String key) {
         String node = key.substring(key.lastIndexOf('.') + 1);
         return !NODE.matcher(node).matches() || Integer.parseInt(node) == remote.localNodeId()
@@ -61,9 +62,9 @@ final class DirectReplyRouter implements DirectReplyForwarder.LocalReplyReceiver
                 : Integer.parseInt(node);
     }
 
-    /// Sends a reply on its way, to a client of another node as far as that is there.
+    /// Delivers a reply locally, or forwards it to the client's node on a best-effort basis.
     ///
-    /// @return false if nobody can be meant
+    /// @return false if the key matches no local receiver and names no remote node
     boolean reply(String key, Supplier<StoredMessage> message) {
         Receiver receiver = receivers.get(key);
         int node = remoteNodeOf(key);
@@ -75,7 +76,7 @@ final class DirectReplyRouter implements DirectReplyForwarder.LocalReplyReceiver
         return receiver != null || node != NO_NODE;
     }
 
-    /// Tells whether somebody waits for replies under that name: at once, or on any thread.
+    /// Reports whether the key has a receiver. `done` runs immediately or later on any thread.
     void find(String key, Consumer<Boolean> done) {
         int node = remoteNodeOf(key);
         if (receivers.containsKey(key) || node == NO_NODE) {

@@ -8,7 +8,7 @@ import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 
-/// The class exchange. Event loop only.
+/// Handles the methods of the AMQP `exchange` class. Confined to the event loop.
 final class ExchangeMethods {
 
     private final AmqpChannel channel;
@@ -79,7 +79,7 @@ final class ExchangeMethods {
                 done -> sendOk(bind.noWait(), MethodId.EXCHANGE_BIND_OK));
     }
 
-    /// What is not bound, or not there at all, is unbound, as with queues.
+    /// Succeeds even if the binding or an exchange does not exist, like `queue.unbind`.
     void unbind(AmqpMethod.ExchangeUnbind unbind) throws AmqpException {
         VhostView vhost = channel.connection().vhost();
         ExchangeView source = vhost.exchange(unbind.source());
@@ -99,7 +99,7 @@ final class ExchangeMethods {
                 done -> sendOk(unbind.noWait(), MethodId.EXCHANGE_UNBIND_OK));
     }
 
-    /// @return the virtual host
+    /// @return the name of the virtual host
     private String checkBinding(String destination, String source, String routingKey)
             throws AmqpException {
         AmqpAuthorizer authorizer = checkBindPermissions(destination, source);

@@ -4,7 +4,8 @@ import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.api.QueueView;
 
-/// The exclusive queues of one connection: nobody else may use them, and they go with it. Event loop only.
+/// Enforces ownership of exclusive queues for one connection, and deletes its exclusive queues when
+/// it closes. Confined to the event loop.
 final class ExclusiveQueues {
 
     private final String connectionId;
@@ -26,9 +27,9 @@ final class ExclusiveQueues {
         }
     }
 
-    /// The connection ends. Once.
+    /// Deletes the connection's exclusive queues. Call it once, when the connection closes.
     ///
-    /// @param done runs when all are gone
+    /// @param done runs when all of them are deleted
     void deleteAll(Runnable done) {
         topology.onConnectionClosed(connectionId, done);
     }

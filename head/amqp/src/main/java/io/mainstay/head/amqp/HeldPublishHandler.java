@@ -11,11 +11,13 @@ import io.mainstay.messaging.message.MessageProperties.Property;
 
 import java.util.function.Consumer;
 
-/// Publishes that follow a transaction of the publisher's own: a message with the header `x-hold` is kept back until another publish, whose header `x-commit` or `x-rollback` has its
-/// message id, says what becomes of it. Event loop only.
+/// Handles transactional (half) messages, whose delivery depends on the publisher's own local
+/// transaction. A message with the header `x-hold` is held until another publish names its message
+/// id in an `x-commit` or `x-rollback` header. Confined to the event loop.
 final class HeldPublishHandler {
 
-    /// Its value is the queue in which the publisher's group is asked if it says nothing.
+    /// The header's value names the queue that receives a status check for the publisher's group if
+    /// no decision arrives.
     private static final String HOLD = "x-hold";
 
     private static final String COMMIT = "x-commit";
@@ -31,22 +33,22 @@ final class HeldPublishHandler {
         return content.parsedProperties().has(Property.HEADERS) && content.get().get(header) != null;
     }
 
-    /// Whether a publish is one of these, and no plain one.
+    /// Whether the publish is a hold, commit or rollback rather than a plain publish.
     boolean handles(AmqpContent content) {
         return hasHeader(content, HOLD) || hasHeader(content, COMMIT) || hasHeader(content, ROLLBACK);
     }
 
-    /// What such a publish asks for.
+    /// A hold, commit or rollback to execute.
     interface Request {
 
-        /// @param done whether it is kept, or decided
+        /// @param done receives whether the message or the decision was stored
         void execute(Consumer<Boolean> done);
     }
 
-    /// @param confirming whether the client is told what came of it
+    /// @param confirming whether the channel is in confirm mode
     Request parseRequest(AmqpContent content, boolean confirming) throws AmqpException {
         if (!confirming) {
-            // Otherwise the publisher would go on with a message that nobody has.
+            // Without confirms, the publisher could proceed although the message was never stored.
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
                     "%s, %s and %s require a channel in confirm mode"
@@ -77,7 +79,7 @@ final class HeldPublishHandler {
                     "a message with %s must not exceed %s bytes"
                             .formatted(HOLD, HalfMessageStore.MAX_BYTES));
         }
-        // The question goes there by the default exchange.
+        // The status check is published through the default exchange.
         channel.connection().authorizer().checkExchange(Operation.WRITE, "");
         FieldTable headers = properties.headers();
         if (headers.get("CC") != null || headers.get("BCC") != null) {

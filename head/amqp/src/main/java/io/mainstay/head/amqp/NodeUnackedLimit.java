@@ -5,17 +5,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Deliveries that the channels of a node have in hand together: each takes heap until it is
-/// settled, and a consumer without a prefetch limit may never settle one. Counted in steps of
-/// [#STEP] for each channel. Thread-safe.
+/// Limits the unacked deliveries of all channels on a node. Each one uses heap until it is settled,
+/// and a consumer without a prefetch limit might never settle any. Channels report their counts in
+/// steps of [#STEP]. Thread-safe.
 ///
-/// Where they are too many, a channel that has [#MIN_PER_CHANNEL] itself gets no more until it
-/// settles some or others do; what it does not get stays in its queue.
+/// At the limit, a channel with at least [#MIN_PER_CHANNEL] unacked deliveries gets no more until
+/// it or another channel settles some. Undelivered messages stay in their queue.
 final class NodeUnackedLimit {
 
     static final int STEP = 1_024;
 
-    /// A channel may have so many whatever others have.
+    /// Unacked deliveries that every channel may have, regardless of other channels.
     static final int MIN_PER_CHANNEL = 2_048;
 
     private final long max;
@@ -34,14 +34,15 @@ final class NodeUnackedLimit {
         long after = count.addAndGet(deliveries);
         if (after < max && after - deliveries >= max) {
             for (ChannelWindow window : List.copyOf(waiting)) {
-                // Before it tries again: it may have to wait again.
+                // Remove the window before it retries, because it may register again.
                 waiting.remove(window);
                 window.wakeWaiters();
             }
         }
     }
 
-    /// The window hears when there is room. The caller looks once more whether there is some.
+    /// Registers the window for a wakeup when capacity is freed. The caller must then check for
+    /// capacity again.
     void addWaiter(ChannelWindow window) {
         waiting.add(window);
     }

@@ -3,7 +3,8 @@ package io.mainstay.head.amqp;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.ReplyCode;
 
-/// Bytes of a connection's messages, properties and bodies, whose end has not come yet, over all of its channels. Event loop only.
+/// Limits the size (properties and bodies) of the partially received messages on all channels of a
+/// connection. Confined to the event loop.
 final class PartialMessageBudget {
 
     private final long maxBytes;

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashSet;
 import java.util.Set;
 
-/// The spans of a channel's publishes. Those that messaging has not answered are known here, for the end of the channel. Event loop only.
+/// Manages the tracing spans of a channel's publishes. Pending spans are tracked so that they can
+/// be ended when the channel closes. Confined to the event loop.
 final class PublishSpans {
 
     private final MessageSpanFactory traces;
@@ -24,12 +25,12 @@ final class PublishSpans {
         this.vhost = vhost;
     }
 
-    /// A message is to be published: it has a span from here on, if it is traced.
+    /// Starts a span for the message if it is traced.
     void begin(AmqpContent content) {
         content.span(traces.startPublish(vhost, content));
     }
 
-    /// The message was refused.
+    /// Fails the span of a rejected message.
     static void onRejected(AmqpContent content, AmqpException error) {
         MessageSpan span = content.span();
         if (span != null) {
@@ -44,7 +45,7 @@ final class PublishSpans {
         }
     }
 
-    /// The transaction of the message was committed, or failed.
+    /// Ends the span after the message's transaction has committed or failed.
     static void onCommitCompleted(AmqpContent content, boolean success) {
         MessageSpan span = content.span();
         if (span != null && success) {
@@ -54,7 +55,7 @@ final class PublishSpans {
         }
     }
 
-    /// Who is told of the answer: `listener`, and the span before it if there is one.
+    /// Returns a listener that ends the span, if there is one, and then calls `listener`.
     PublishListener wrapListener(@Nullable MessageSpan span, int queues, PublishListener listener) {
         if (span == null) {
             return listener;
@@ -76,7 +77,8 @@ final class PublishSpans {
         }
     }
 
-    /// The channel ends, perhaps with its connection: then nothing is answered any more.
+    /// Fails all pending spans when the channel or its connection closes, because no outcome will
+    /// arrive.
     void end() {
         pending.forEach(
                 span -> span.fail("CHANNEL_CLOSED", "the channel closed before the confirm"));

@@ -4,8 +4,13 @@ import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.MethodWriter;
 import io.mainstay.messaging.api.PublishAlarm;
 
-/// Makes a connection wait that publishes while the alarm rings, and tells one that is read no further since what it published waits for a queue's leader. One that published earlier is told when the alarm rings, and blocked with its next publish: until then
-/// it consumes and acknowledges, which is what ends the alarm. One that only consumes is not touched. Event loop only.
+/// Blocks a connection that publishes during a resource alarm, and sends `connection.blocked` and
+/// `connection.unblocked`. Also notifies a connection whose reads are paused because its publishes
+/// wait for a queue leader.
+///
+/// A connection that has published before is notified when the alarm is raised, but blocked only at
+/// its next publish. Until then it can consume and acknowledge, which is what clears the alarm.
+/// Connections that only consume are unaffected. Confined to the event loop.
 final class PublisherBlocker {
 
     private static final String LEADERLESS_REASON = "waiting for a queue leader to be elected";
@@ -18,7 +23,7 @@ final class PublisherBlocker {
     private boolean notified;
     private boolean blocked;
 
-    /// @param supportsNotification whether the client wants to know
+    /// @param supportsNotification whether the client has the `connection.blocked` capability
     PublisherBlocker(PublishAlarm alarm, MethodWriter out, boolean supportsNotification) {
         this.alarm = alarm;
         this.out = out;
@@ -29,9 +34,9 @@ final class PublisherBlocker {
         return blocked;
     }
 
-    /// A publish is here.
+    /// Records that a publish has arrived.
     ///
-    /// @return whether it must wait
+    /// @return whether the publish must wait
     boolean onPublish() {
         hasPublished = true;
         update();
@@ -39,7 +44,8 @@ final class PublisherBlocker {
         return blocked;
     }
 
-    /// It is read no further, since it has published as much as it may to queues that nobody leads; or that is over.
+    /// Records whether reads are paused because the connection reached its pending limit on
+    /// leaderless queues.
     void setLeaderless(boolean value) {
         if (value != leaderless) {
             leaderless = value;
@@ -47,7 +53,8 @@ final class PublisherBlocker {
         }
     }
 
-    /// The alarm rings, or ends.
+    /// Re-evaluates the state, for example after the alarm is raised or cleared, and notifies the
+    /// client of a change.
     void update() {
         boolean shouldBlock = hasPublished && (leaderless || alarm.isBlocked());
         if (shouldBlock == notified) {

@@ -4,10 +4,12 @@ import io.mainstay.head.amqp.wire.MethodWriter;
 
 import java.util.Arrays;
 
-/// Which publishes of a channel in confirm mode are answered, and what the client was told of them. Event loop only.
+/// Tracks which publishes of a channel in confirm mode have completed and which confirms were sent.
+/// Confined to the event loop.
 ///
-/// States of the tags from the lowest that the client was not told of stand in a ring. Tags below the lowest unanswered one are told together
-/// (`multiple`), refusals and those above one by one.
+/// A ring buffer stores the state of each tag, starting at the lowest tag not yet confirmed to the
+/// client. Acks below the lowest pending tag are sent as one (`multiple`). Nacks, and acks above
+/// that tag, are sent individually.
 final class PublisherConfirmTracker {
 
     private static final byte PENDING = 0;
@@ -17,7 +19,7 @@ final class PublisherConfirmTracker {
 
     private byte[] ring = new byte[64];
 
-    /// Lowest tag that the client was not told of.
+    /// The lowest tag not yet confirmed to the client.
     private long base = 1;
 
     /// The next tag.
@@ -27,7 +29,7 @@ final class PublisherConfirmTracker {
     private long highestCompleted;
     private long pendingCount;
 
-    /// The tag of one more publish.
+    /// Registers a publish and returns its tag.
     long add() {
         if (next - base == ring.length) {
             grow();
@@ -44,12 +46,12 @@ final class PublisherConfirmTracker {
         highestCompleted = Math.max(highestCompleted, tag);
     }
 
-    /// Publishes without an answer.
+    /// The number of publishes that have not completed.
     long pendingCount() {
         return pendingCount;
     }
 
-    /// Tells the client of all answers since the last call.
+    /// Sends acks and nacks for all publishes completed since the last call.
     void sendConfirms(MethodWriter out, int channel) {
         if (highestCompleted == 0) {
             return;

@@ -18,14 +18,14 @@ import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.platform.Secrets;
 
-/// The class queue. Event loop only.
+/// Handles the methods of the AMQP `queue` class. Confined to the event loop.
 final class QueueMethods {
 
     private static final String GENERATED_NAME_PREFIX = "amq.gen-";
 
     private final AmqpChannel channel;
 
-    /// What an empty name means; empty: nothing yet.
+    /// The queue that an empty name refers to. Empty until a queue is declared.
     private String lastDeclared = "";
 
     QueueMethods(AmqpChannel channel) {
@@ -72,7 +72,8 @@ final class QueueMethods {
                 done -> onDeclared(done, declare.noWait()));
     }
 
-    /// Such a name belongs to a connection, and these types outlive it.
+    /// Rejects server-named quorum queues and streams. Such a name is tied to a connection, and
+    /// these types outlive it.
     private static void checkServerNamedAllowed(FieldTable arguments) throws AmqpException {
         Object type = arguments.get("x-queue-type");
         if ("quorum".equals(type) || "stream".equals(type)) {
@@ -98,7 +99,8 @@ final class QueueMethods {
         sendDeclareOk(queue, noWait);
     }
 
-    /// Whether somebody listens to a reply name: a client may ask before it does expensive work for nobody.
+    /// Reports whether a reply key has a consumer. A client can check this before it does expensive
+    /// work for a caller that has disconnected.
     private void declareReplyQueue(String name, boolean noWait) throws AmqpException {
         if (name.equals(DirectReplyRouter.QUEUE)) {
             sendReplyQueueDeclareOk(name, noWait, true);
@@ -164,7 +166,8 @@ final class QueueMethods {
                                         }));
     }
 
-    /// RabbitMQ counts no readers of a stream here, and clients take a number above 0 for somebody who takes messages away.
+    /// Reports 0 for streams, as RabbitMQ does. Clients take a positive count to mean that messages
+    /// are being removed.
     private static int reportedConsumerCount(QueueView queue, QueueStats stats) {
         return queue.type() == QueueView.Type.STREAM ? 0 : stats.consumers();
     }
@@ -184,7 +187,8 @@ final class QueueMethods {
                 });
     }
 
-    /// What is not bound, or not there at all, is unbound: RabbitMQ's clients rely on it.
+    /// Succeeds even if the binding, queue or exchange does not exist. RabbitMQ clients rely on
+    /// this.
     void unbind(AmqpMethod.QueueUnbind unbind) throws AmqpException {
         String queue = resolveName(unbind.queue());
         String key = resolveRoutingKey(unbind.queue(), unbind.routingKey());
@@ -202,16 +206,17 @@ final class QueueMethods {
                 done -> channel.out().emptyMethod(channel.number(), MethodId.QUEUE_UNBIND_OK));
     }
 
-    /// AMQP: without queue and key, the key is the name of the last declared queue.
+    /// AMQP rule: if both the queue name and the key are empty, the key is the name of the last
+    /// declared queue.
     private String resolveRoutingKey(String queue, String routingKey) throws AmqpException {
         return queue.isEmpty() && routingKey.isEmpty() ? resolveName("") : routingKey;
     }
 
-    /// @return the virtual host
+    /// @return the name of the virtual host
     private String checkBinding(String queue, String exchange, String key) throws AmqpException {
         AmqpAuthorizer authorizer = checkBindPermissions(queue, exchange);
         VhostView vhost = channel.connection().vhost();
-        // As in RabbitMQ: of two that are not there the exchange is named.
+        // If both are missing, report the exchange, as RabbitMQ does.
         ExchangeView source = AmqpResourceNames.requireExchange(vhost, exchange);
         requireAccessibleQueue(queue);
         authorizer.checkTopic(Operation.READ, source, key);
@@ -275,7 +280,7 @@ final class QueueMethods {
     private void onDeleted(CountOutcome outcome, boolean noWait) throws AmqpException {
         if (outcome instanceof CountOutcome.Rejected(Reason reason, String message)
                 && reason == Reason.NOT_FOUND) {
-            // Somebody else was faster: it is gone, as the client wants it.
+            // Another client deleted the queue first, which counts as success.
             sendMessageCount(new CountOutcome.Done(0), noWait, MethodId.QUEUE_DELETE_OK);
             return;
         }
@@ -294,14 +299,14 @@ final class QueueMethods {
         }
     }
 
-    /// A queue that this connection may use.
+    /// Returns the queue if it exists and is not exclusive to another connection.
     QueueView requireAccessibleQueue(String name) throws AmqpException {
         QueueView queue = AmqpResourceNames.requireQueue(channel.connection().vhost(), name);
         channel.connection().exclusiveQueues().checkOwner(queue);
         return queue;
     }
 
-    /// The name, or that of the last declared queue if it is empty.
+    /// Returns the name, or the name of the last declared queue if it is empty.
     String resolveName(String name) throws AmqpException {
         String clean = AmqpResourceNames.stripLineBreaks(name);
         if (!clean.isEmpty()) {

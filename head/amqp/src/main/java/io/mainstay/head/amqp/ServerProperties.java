@@ -5,10 +5,11 @@ import io.mainstay.messaging.message.FieldTable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// What the server tells of itself in `connection.start`.
+/// Builds the server properties for `connection.start`.
 ///
-/// Product and version are RabbitMQ's, because clients decide by them: Kombu (Celery) takes prefetch for RabbitMQ's only if the product is, and
-/// others compare the version before they use an extension. Who it really is stands in `platform` and `information`.
+/// The product and version are RabbitMQ's, because clients depend on them. Kombu (Celery) assumes
+/// RabbitMQ's prefetch semantics only if the product matches, and other clients check the version
+/// before they use an extension. `platform` and `information` identify the real server.
 final class ServerProperties {
 
     private static final String[] CAPABILITIES = {

@@ -3,7 +3,7 @@ package io.mainstay.head.amqp;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
-/// A number that one event loop changes and anybody reads, a moment late.
+/// A counter written by one event loop. Any thread may read it and may see a slightly stale value.
 final class SingleWriterCounter {
 
     private static final VarHandle VALUE;
@@ -16,7 +16,7 @@ final class SingleWriterCounter {
         }
     }
 
-    @SuppressWarnings("unused") // by VALUE
+    @SuppressWarnings("unused") // accessed through VALUE
     private long value;
 
     void add(long delta) {

@@ -17,7 +17,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The class tx: holds publishes and settles of a channel until they are committed. Event loop only.
+/// Handles the AMQP `tx` class: buffers a channel's publishes and settlements until commit.
+/// Confined to the event loop.
 final class TransactionMethods {
 
     private final AmqpChannel channel;
@@ -39,7 +40,7 @@ final class TransactionMethods {
                     : (QueueView) source;
         }
 
-        /// `null`: `basic.get` brought it.
+        /// Returns `null` if the message was fetched with `basic.get`.
         @Nullable QueueConsumer consumer() {
             return source instanceof ChannelConsumer consumer ? consumer.handle() : null;
         }
@@ -50,7 +51,7 @@ final class TransactionMethods {
         this.maxBytes = channel.connection().shared().config().transactionMaxBytes();
     }
 
-    /// Once, after construction: they know each other.
+    /// Sets the handlers. Called once after construction, because the dependencies are circular.
     void wire(AmqpPublishHandler newPublishHandler, AmqpAckHandler newAckHandler) {
         publishHandler = newPublishHandler;
         ackHandler = newAckHandler;
@@ -69,7 +70,7 @@ final class TransactionMethods {
         channel.out().emptyMethod(channel.number(), MethodId.TX_SELECT_OK);
     }
 
-    /// @throws AmqpException 406 if the transaction may not grow
+    /// @throws AmqpException 406 if the transaction has reached a limit
     void checkCapacity() throws AmqpException {
         if (publishes.size() + settlements.size() >= AmqpLimits.TRANSACTION_ITEMS
                 || bytes >= maxBytes) {
@@ -80,7 +81,7 @@ final class TransactionMethods {
         }
     }
 
-    /// Keeps a message; the content is released later.
+    /// Buffers a message. Its content is released later.
     void buffer(AmqpContent content, List<QueueView> targets) throws AmqpException {
         checkCapacity();
         publishes.add(new BufferedPublish(content, targets));
@@ -93,7 +94,8 @@ final class TransactionMethods {
 
     void commit() throws AmqpException {
         requireSelected();
-        // Messaging copies bodies until it answers, also if the channel is closed meanwhile.
+        // The messaging domain reads the bodies until it responds, even if the channel closes
+        // meanwhile.
         List<BufferedPublish> committing = List.copyOf(publishes);
         publishes.clear();
         bytes = 0;
@@ -169,7 +171,8 @@ final class TransactionMethods {
         }
     }
 
-    /// Gives settles that were not committed back to the book of the channel, and forgets publishes.
+    /// Restores uncommitted settlements to the channel's unacked table and discards buffered
+    /// publishes.
     void discard() {
         for (BufferedSettlement buffered : settlements.reversed()) {
             Check.present(ackHandler, "not wired")

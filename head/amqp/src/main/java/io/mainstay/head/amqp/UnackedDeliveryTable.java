@@ -7,42 +7,43 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 
-/// What a channel has delivered and not settled, by delivery tag. Event loop only.
+/// Stores a channel's unacked deliveries by delivery tag. Confined to the event loop.
 ///
-/// Entries stand in the order of their tags. Those that are settled are squeezed out when there is no room behind the last one, so what is kept for long takes no
-/// room for what came and went behind it. A source is a [ChannelConsumer], or the [io.mainstay.messaging.api.QueueView] of a `basic.get`.
+/// Entries are sorted by tag. Settled entries are compacted away when the arrays are full, so one
+/// long-lived entry does not pin the space of later, settled ones. A source is a [ChannelConsumer],
+/// or the [io.mainstay.messaging.api.QueueView] of a `basic.get`.
 final class UnackedDeliveryTable {
 
-    /// Hears of entries that were taken out, in the order of their tags.
+    /// Receives removed entries in tag order.
     interface RemovalListener {
         void onRemoved(long tag, Object source, long sequence);
     }
 
     private static final int INITIAL_CAPACITY = 64;
 
-    /// An empty book keeps no more places than these.
+    /// An empty table with a larger capacity is shrunk.
     private static final int MAX_EMPTY_CAPACITY = 4096;
 
     private long[] tags = new long[INITIAL_CAPACITY];
 
-    /// `null`: settled.
+    /// A `null` element marks a settled entry.
     private @Nullable Object[] sources = new Object[INITIAL_CAPACITY];
 
     private long[] sequences = new long[INITIAL_CAPACITY];
 
-    /// The place of the first entry that is not settled; `end` if there is none.
+    /// The index of the first unsettled entry, or `end` if there is none.
     private int first;
 
     private int end;
     private long nextTag = 1;
     private int count;
 
-    /// A tag for a delivery that nobody will settle.
+    /// Returns a tag for a delivery that needs no settlement.
     long skipTag() {
         return nextTag++;
     }
 
-    /// Keeps a delivery and gives its tag.
+    /// Stores a delivery and returns its tag.
     long add(Object source, long sequence) {
         if (end == tags.length) {
             compact();
@@ -62,9 +63,9 @@ final class UnackedDeliveryTable {
         return count;
     }
 
-    /// Takes out one delivery, or all up to it; tag 0 with `multiple` means all.
+    /// Removes one delivery, or all up to and including it. Tag 0 with `multiple` removes all.
     ///
-    /// @throws AmqpException 406 if there is no unsettled delivery of that tag: nothing is taken out
+    /// @throws AmqpException 406 if no unacked delivery has that tag; nothing is removed then
     void remove(long tag, boolean multiple, RemovalListener listener) throws AmqpException {
         if (multiple && tag == 0) {
             removeBefore(end, listener);
@@ -84,7 +85,8 @@ final class UnackedDeliveryTable {
         }
     }
 
-    /// Most often no tag is missing, and its place follows from it.
+    /// Tags are usually contiguous, so the index can be computed before falling back to a binary
+    /// search.
     private int find(long tag) {
         if (first == end || tag < tags[first] || tag > tags[end - 1]) {
             return -1;
@@ -126,7 +128,8 @@ final class UnackedDeliveryTable {
         }
     }
 
-    /// Puts back what was taken out: a transaction that is rolled back. Quick if the latest one comes first.
+    /// Reinserts a removed entry after a transaction rollback. Fastest if the most recent entry is
+    /// restored first.
     void restore(long tag, Object source, long sequence) {
         int at = Arrays.binarySearch(tags, first, end, tag);
         if (at >= 0) {
@@ -144,7 +147,8 @@ final class UnackedDeliveryTable {
         set(before, tag, source, sequence);
     }
 
-    /// Moves everything behind, and tells how far. Settled entries stay, so that places count on from each other.
+    /// Shifts all entries toward the end and returns the distance. Settled entries are kept, so
+    /// that indexes stay contiguous.
     private int growFront() {
         int shift = Math.max(INITIAL_CAPACITY, end);
         long[] movedTags = new long[end + shift];
@@ -161,7 +165,7 @@ final class UnackedDeliveryTable {
         return shift;
     }
 
-    /// Squeezes settled entries out; afterwards half of the places are free.
+    /// Drops settled entries and grows if needed, so that at least half of the capacity is free.
     private void compact() {
         int length = count > tags.length / 2 ? 2 * tags.length : tags.length;
         @Nullable Object[] from = sources;

@@ -1,8 +1,10 @@
-/// AMQP 0-9-1 with RabbitMQ's extensions: bytes to calls of messaging and back, and nothing else.
+/// Implements AMQP 0-9-1 with RabbitMQ's extensions. This package only translates between frames
+/// and calls to the messaging domain.
 ///
-/// A connection ([AmqpConnection]) belongs to one event loop for life; nothing on it blocks. Methods of a channel ([AmqpChannel]) are carried out one
-/// after the other; what waits for messaging makes the later ones of its channel wait, and no others. Everything that a stranger sends has a
-/// bound in [AmqpLimits]. Start with [AmqpHead].
+/// A connection ([AmqpConnection]) stays on one event loop for its lifetime and never blocks it. A
+/// channel ([AmqpChannel]) executes its methods in order. A method that waits for the messaging
+/// domain delays only later methods of the same channel. [AmqpLimits] bounds all input from
+/// untrusted clients. Start with [AmqpHead].
 @NullMarked
 package io.mainstay.head.amqp;
 

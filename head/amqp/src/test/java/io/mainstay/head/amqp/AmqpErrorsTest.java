@@ -24,7 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// What RabbitMQ's Java client is told when something cannot be done, and whether its channel or its connection ends.
+/// Tests the errors that RabbitMQ's Java client receives, and whether they close the channel or the
+/// connection.
 class AmqpErrorsTest {
 
     private AmqpFixture fixture;
@@ -46,7 +47,7 @@ class AmqpErrorsTest {
         fixture.close();
     }
 
-    /// The method fails, its channel closes, and the connection stays.
+    /// Asserts that the call fails and closes its channel, while the connection stays open.
     private void assertClosesChannel(ThrowingCallable call, String reply) throws Exception {
         assertThatThrownBy(call).satisfies(thrown -> assertThat(reply(thrown)).startsWith(reply));
         assertThat(connection.isOpen()).isTrue();
@@ -60,7 +61,7 @@ class AmqpErrorsTest {
         channel = connection.createChannel();
     }
 
-    /// Of a method without an answer: the reason comes a moment later.
+    /// Waits for the close reason, which arrives asynchronously for a method without a response.
     private String reasonOf(Channel closing) {
         Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> !closing.isOpen());
         return reply(closing.getCloseReason());
@@ -121,7 +122,7 @@ class AmqpErrorsTest {
         channel.basicPublish("", "q", held.messageId("two words").build(), new byte[0]);
         assertThat(reasonOf(channel))
                 .startsWith("406 PRECONDITION_FAILED - a message with x-hold requires a message_id");
-        // This head has no transactions behind it.
+        // This listener has no transaction service.
         channel = connection.createChannel();
         channel.confirmSelect();
         channel.basicPublish("", "q", held.messageId("one").build(), new byte[0]);
@@ -130,7 +131,7 @@ class AmqpErrorsTest {
         assertThat(channel.isOpen()).isTrue();
     }
 
-    /// As RabbitMQ answers for a queue whose node is down.
+    /// Matches RabbitMQ's response for a queue whose node is down.
     @Test
     void unavailableQueuesAreNotFound() throws Exception {
         channel.queueDeclare("q", true, false, false, null);

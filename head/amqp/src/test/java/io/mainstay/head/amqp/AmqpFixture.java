@@ -13,7 +13,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeoutException;
 
-/// The AMQP head on a free port of loopback, over [FakeMessaging] or another messaging.
+/// Runs the AMQP listener on a free loopback port, backed by [FakeMessaging] or another
+/// implementation.
 final class AmqpFixture implements AutoCloseable {
 
     static final int MESSAGE_MAX_BYTES = 1 << 20;

@@ -14,7 +14,7 @@ final class AmqpFrameCorpus {
         return of("/frames.hex");
     }
 
-    /// Lines of hexadecimal digits; those that begin with `#` are for people.
+    /// Reads lines of hexadecimal digits. Lines that start with `#` are comments.
     static byte[][] of(String resource) {
         try (var in = AmqpFrameCorpus.class.getResourceAsStream(resource)) {
             return new String(in.readAllBytes(), StandardCharsets.US_ASCII)

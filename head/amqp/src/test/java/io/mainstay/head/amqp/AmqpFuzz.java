@@ -27,12 +27,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a client may send behind its handshake, made of arbitrary bytes: whatever they are, the head answers or closes with a code that names the
-/// client's mistake, and no exception of our own comes of it.
+/// Fuzzes the input that follows the handshake. For any bytes, the server must respond or close
+/// with a client error code, and must never throw an internal exception.
 ///
-/// The entry point has the form that Jazzer and other fuzzers look for; `docs/protocols/amqp.md` says how to run one. The first byte says how the rest
-/// is meant: even, as it is; odd, as frames whose heads and ends are added, so that a fuzzer reaches what is in them: a byte for the type, one for the
-/// channel, two for the length, and the payload.
+/// The entry point has the signature that Jazzer and other fuzzers expect; `docs/protocols/amqp.md`
+/// explains how to run one. The first byte selects the encoding of the rest. If it is even, the
+/// bytes are sent unchanged. If it is odd, they are wrapped in valid framing, so that the fuzzer
+/// reaches the payloads: one byte for the type, one for the channel, two for the length, then the
+/// payload.
 public final class AmqpFuzz {
 
     private static final int FRAMES = 64;
@@ -47,7 +49,7 @@ public final class AmqpFuzz {
 
     private AmqpFuzz() {}
 
-    /// @throws AssertionError if the head failed
+    /// @throws AssertionError if the server hit an internal error
     public static void fuzzerTestOneInput(byte[] input) {
         Level level = LOG.getLevel();
         LOG.setLevel(Level.OFF);
@@ -90,7 +92,7 @@ public final class AmqpFuzz {
                 send(channel, Unpooled.wrappedBuffer(part));
             }
             send(channel, toFrames(input));
-            // What consumers and confirms bring.
+            // Process pending deliveries and confirms.
             for (int i = 0; i < 3; i++) {
                 channel.runPendingTasks();
             }
@@ -160,7 +162,8 @@ public final class AmqpFuzz {
         out.writeBytes(payload).writeByte(FRAME_END);
     }
 
-    /// Handshake, a channel, and a queue with a binding and a consumer.
+    /// The frames that complete the handshake, open a channel, and set up a queue with a binding
+    /// and a consumer.
     private static List<byte[]> openingFrames() {
         List<byte[]> parts = new ArrayList<>();
         parts.add(new byte[] {'A', 'M', 'Q', 'P', 0, 0, 9, 1});
@@ -212,7 +215,7 @@ public final class AmqpFuzz {
         }
     }
 
-    /// A channel of this machine, where guest may come in.
+    /// A channel with a loopback address, so that guest can log in.
     private static final class LocalChannel extends EmbeddedChannel {
         private static final InetSocketAddress HERE = new InetSocketAddress("127.0.0.1", 5672);
 

@@ -4,7 +4,8 @@ import org.junit.jupiter.api.Test;
 
 import java.util.HexFormat;
 
-/// Inputs that a fuzzer found worth keeping, as each reaches code that no other one does, and those that once broke the head.
+/// Replays the fuzzer's corpus: inputs that each reach unique code, and inputs that once caused a
+/// failure.
 class AmqpFuzzCorpusTest {
 
     @Test

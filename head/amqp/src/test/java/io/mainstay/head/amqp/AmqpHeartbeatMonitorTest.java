@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.concurrent.TimeUnit;
 
-/// Heartbeats in virtual time.
+/// Tests heartbeats in virtual time.
 class AmqpHeartbeatMonitorTest {
 
     private static final int INTERVAL_SECONDS = 10;

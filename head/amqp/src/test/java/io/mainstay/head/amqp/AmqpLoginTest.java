@@ -20,10 +20,10 @@ import java.util.function.Consumer;
 
 import javax.security.auth.x500.X500Principal;
 
-/// Who comes in, from where, by which mechanism.
+/// Tests which users can log in, from which address and with which mechanism.
 class AmqpLoginTest {
 
-    /// Everybody is a user.
+    /// Accepts any credentials.
     private static final Authenticator ACCEPT_ALL =
             new Authenticator() {
                 @Override
@@ -79,7 +79,7 @@ class AmqpLoginTest {
                                     assertThat(outcome instanceof AmqpLogin.Outcome.Granted)
                                             .isEqualTo(!restricted));
         }
-        // Without users nobody comes from elsewhere, whatever is set.
+        // Without users, remote clients are rejected regardless of the setting.
         new AmqpLogin(Authenticator.allowAll(), Set.of(), false, null)
                 .authenticate(
                         AmqpSaslParser.PLAIN,

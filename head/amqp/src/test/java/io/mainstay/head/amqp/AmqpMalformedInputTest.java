@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Random;
 
-/// What strangers send, byte by byte, and what they are told.
+/// Sends malformed input at the byte level and checks the server's responses.
 class AmqpMalformedInputTest {
 
     private static final byte[] PROTOCOL_HEADER = {'A', 'M', 'Q', 'P', 0, 0, 9, 1};
@@ -225,7 +225,8 @@ class AmqpMalformedInputTest {
         }
     }
 
-    /// A seeded loop over frames that stock clients send: whatever becomes of them, the head answers or closes, and serves the next client.
+    /// Sends seeded mutations of stock client frames. The server must respond or close, and then
+    /// serve the next client.
     @Test
     void mutatedFramesDoNotBreakTheListener() throws Exception {
         byte[][] corpus = AmqpFrameCorpus.frames();
@@ -235,15 +236,14 @@ class AmqpMalformedInputTest {
                 for (int n = 0; n < 20; n++) {
                     byte[] frame = corpus[random.nextInt(corpus.length)].clone();
                     for (int i = random.nextInt(3); i > 0; i--) {
-                        // The length stays right more often than not, so that arguments are
-                        // reached.
+                        // Usually keep the length valid, so that argument decoding is reached.
                         int at = random.nextInt(8) == 0 ? 0 : Math.min(7, frame.length - 1);
                         frame[at + random.nextInt(frame.length - at)] = (byte) random.nextInt();
                     }
                     client.raw(frame);
                 }
             } catch (java.io.IOException closed) {
-                // The head may close at any byte.
+                // The server may close the connection at any byte.
             }
         }
         try (RawAmqpClient client = open()) {

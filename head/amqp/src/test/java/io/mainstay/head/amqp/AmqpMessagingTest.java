@@ -24,7 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// Publishing and consuming with RabbitMQ's Java client.
+/// Tests publishing and consuming with RabbitMQ's Java client.
 class AmqpMessagingTest {
 
     private AmqpFixture fixture;
@@ -258,7 +258,7 @@ class AmqpMessagingTest {
         assertThat(new String(again.getBody())).isEqualTo("m0");
         next(received);
         channel.basicRecover(true);
-        // As they are in the queue, also if tags have another order.
+        // Redelivery follows queue order, even if the tags are in a different order.
         for (int i = 0; i < 3; i++) {
             assertThat(new String(next(received).getBody())).isEqualTo("m" + i);
         }

@@ -37,7 +37,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Who comes in where there are users, and what they may do; and publishers that must wait.
+/// Tests login and permissions on a node with users, and the blocking of publishers.
 class AmqpUsersTest {
 
     private FakeMessaging messaging;
@@ -65,8 +65,8 @@ class AmqpUsersTest {
         return factory.newConnection();
     }
 
-    /// The client tells a refusal as the cause of what a call throws; a channel that was closed
-    /// before the call began throws it without a cause.
+    /// The client reports a rejection as the cause of the thrown exception. If the channel closed
+    /// before the call, the exception has no cause.
     private static void assertRejected(ThrowingCallable call, String message) {
         assertThatThrownBy(call)
                 .satisfies(
@@ -205,7 +205,7 @@ class AmqpUsersTest {
     @Test
     void userChannelLimitIsEnforced() throws Exception {
         applyChange(new PutUserLimit("root", UserLimit.MAX_CHANNELS, 3));
-        // It is closed by the broker.
+        // The broker closes this connection.
         Connection other = connect("root", "secret");
         try (Connection one = connect("root", "secret")) {
             Channel a = one.createChannel();
@@ -254,8 +254,8 @@ class AmqpUsersTest {
             alarm.ring(true);
             channel.basicPublish("", "q", null, new byte[3]);
             assertThat(events.poll(60, TimeUnit.SECONDS)).isEqualTo("low on disk");
-            // Who does not publish is not touched, and the message is in no queue: it would be
-            // refused there.
+            // Connections that do not publish are unaffected. The message has reached no queue,
+            // where it would be rejected.
             assertThat(consumer.createChannel().queueDeclarePassive("q").getMessageCount())
                     .isZero();
             alarm.ring(false);
@@ -264,7 +264,7 @@ class AmqpUsersTest {
         }
     }
 
-    /// It may be the one whose acknowledgements end the alarm.
+    /// Its acks may be the ones that clear the alarm.
     @Test
     void earlierPublisherIsBlockedAtItsNextPublish() throws Exception {
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
@@ -281,7 +281,7 @@ class AmqpUsersTest {
             channel.basicPublish("", "q", null, new byte[] {2});
             channel.basicPublish("", "q", null, new byte[] {3});
             Channel observer = other.createChannel();
-            // Its answer comes when the connection was read no more.
+            // The response arrives after reads on the connection were paused.
             assertThat(observer.basicGet("q", true)).isNull();
             alarm.ring(false);
             assertThat(events.poll(60, TimeUnit.SECONDS)).isEqualTo("go on");
@@ -316,13 +316,13 @@ class AmqpUsersTest {
         }
     }
 
-    /// `app`, a SERVICE, and `root`, an ADMIN, whose password must be hashed first.
+    /// Two users: `app`, a SERVICE, and `root`, an ADMIN whose password must be hashed first.
     private static final class TwoUsers implements Authenticator {
 
         private volatile long revision;
         private volatile ClientPrincipal changed;
 
-        /// `null`: removed.
+        /// Pass `null` to delete the user.
         void change(ClientPrincipal user) {
             changed = user;
             revision++;

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// What channels have in hand together.
+/// Tests the node-wide limit on the unacked deliveries of all channels.
 class ChannelWindowTest {
 
     private static final int MAX = 10 * NodeUnackedLimit.STEP;
@@ -19,7 +19,7 @@ class ChannelWindowTest {
         return new ChannelWindow(new ConnectionWindow(opened::incrementAndGet), nodeLimit);
     }
 
-    /// Takes until it is refused, and everything is written at once.
+    /// Takes capacity until it is denied. Every delivery counts as written immediately.
     private static int fill(ChannelWindow window, ConnectionWindow connection) {
         int taken = 0;
         while (taken < 2 * MAX && window.tryAcquire(0)) {

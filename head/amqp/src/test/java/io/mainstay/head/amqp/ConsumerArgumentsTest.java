@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
 
-/// Where a reader of a stream begins.
+/// Tests the start offset of a stream consumer.
 class ConsumerArgumentsTest {
 
     private static final long NOW_MS = 1_800_000_000_000L;
@@ -32,7 +32,7 @@ class ConsumerArgumentsTest {
                     "",
                     "");
 
-    /// An interval that is longer than any clock means everything.
+    /// An interval that reaches back before the epoch selects all messages.
     @ParameterizedTest
     @CsvSource({
         "10s, 1799999990000",

@@ -28,9 +28,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 
-/// Messaging in memory: the real state machine of the topology without a log, and queues as lists. One lock around everything.
+/// In-memory messaging: the real topology state machine without a log, and queues as lists. A
+/// single lock guards everything.
 ///
-/// Publishes can be held back ([#holdPublishes]) to see what waits for them.
+/// Publishes can be delayed ([#holdPublishes]) to test which methods wait for them.
 final class FakeMessaging implements Messaging, Topology {
 
     private static final SlotMap SLOTS = new SlotMap(8);
@@ -66,12 +67,12 @@ final class FakeMessaging implements Messaging, Topology {
         return queues.computeIfAbsent(view.id(), id -> new FakeQueue(view, this));
     }
 
-    /// A change at another node, which this one shows when it is asked for the latest.
+    /// Records a change made on another node. It becomes visible here after a topology refresh.
     synchronized void changeOnOtherNode(TopologyChange change) {
         remoteChanges.add(change);
     }
 
-    /// From now on no publish is answered, nor seen by anybody, until [#releasePublishes].
+    /// Keeps all later publishes pending and invisible until [#releasePublishes].
     synchronized void holdPublishes() {
         holding = true;
     }
@@ -94,7 +95,7 @@ final class FakeMessaging implements Messaging, Topology {
         }
     }
 
-    /// Whether whatever is published waits for a leader, and is as much as a connection may have under way.
+    /// Sets whether publishes wait for a leader and fill the connection's pending limit.
     void leaderless(boolean is) {
         leaderless = is;
     }
@@ -103,7 +104,7 @@ final class FakeMessaging implements Messaging, Topology {
         return leaderless;
     }
 
-    /// The raft group of that queue is out of service from now on.
+    /// Makes the queue's raft group unavailable.
     void takeDown(String queue) {
         down.add(queue);
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A queue of [FakeMessaging], whose lock guards it.
+/// A queue of [FakeMessaging], guarded by its lock.
 final class FakeQueue {
 
     final QueueView view;

@@ -24,7 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
-/// A connection's way to the queues of [FakeMessaging].
+/// A connection's queue session on [FakeMessaging].
 final class FakeSession implements QueueSession {
 
     private static final String DOWN = "queue is down or inaccessible";
@@ -35,7 +35,7 @@ final class FakeSession implements QueueSession {
     private final List<FakeConsumer> consumers = new ArrayList<>();
     private final Set<FakeQueue> fetchedFrom = new LinkedHashSet<>();
 
-    /// Whether anything can be under way.
+    /// Whether any publish can be pending.
     private boolean published;
 
     FakeSession(FakeMessaging messaging, Executor executor) {
@@ -47,7 +47,7 @@ final class FakeSession implements QueueSession {
         try {
             executor.execute(callback);
         } catch (RejectedExecutionException ended) {
-            // As in the real one: the event loop has ended.
+            // The event loop has shut down. The real session ignores this too.
         }
     }
 
@@ -80,7 +80,7 @@ final class FakeSession implements QueueSession {
                                 }));
     }
 
-    /// @return whether a queue refused
+    /// @return whether a queue rejected the message
     private boolean put(StoredMessage message, List<QueueView> targets) {
         boolean full = false;
         for (QueueView target : targets) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// A client that has published as much as it may to queues that nobody leads.
+/// Tests a client that reaches its pending limit while publishing to leaderless queues.
 class LeaderlessQueuesTest {
 
     @Test

@@ -10,7 +10,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// A client that sends whatever bytes it is told to.
+/// A test client that sends arbitrary bytes.
 final class RawAmqpClient implements AutoCloseable {
 
     private static final int DEADLINE_MS = 60_000;
@@ -19,14 +19,14 @@ final class RawAmqpClient implements AutoCloseable {
     private final DataInputStream in;
     private final DataOutputStream out;
 
-    /// @param payload of a method: class, method and arguments
+    /// @param payload for a method frame: the class id, method id and arguments
     record Frame(int type, int channel, ByteBuffer payload) {
 
         int method() {
             return payload.getInt(0);
         }
 
-        /// Reply code and text of a close.
+        /// Returns the reply code and text of a close method.
         String close() {
             int code = payload.getShort(4) & 0xffff;
             byte[] text = new byte[payload.get(6) & 0xff];
@@ -43,7 +43,7 @@ final class RawAmqpClient implements AutoCloseable {
         out = new DataOutputStream(socket.getOutputStream());
     }
 
-    /// One that is through with the handshake.
+    /// Returns a client that has completed the handshake.
     static RawAmqpClient open(int port) throws IOException {
         RawAmqpClient client = new RawAmqpClient(port);
         client.header(0, 0, 9, 1);
@@ -114,7 +114,7 @@ final class RawAmqpClient implements AutoCloseable {
         return in.readNBytes(count);
     }
 
-    /// Whether nothing more comes.
+    /// Whether the stream has ended.
     boolean isClosedByServer() throws IOException {
         try {
             return in.read() < 0;

@@ -30,13 +30,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// What waits to be written to a client that does not read: copies of its messages, and not the batches of a MiB in which they were published.
+/// Checks that the output queued for a stalled client holds copies of its messages, not the 1 MiB
+/// batches that they were published in.
 class SlowClientBuffersTest {
 
     private static final int BODY_BYTES = 64 << 10;
     private static final int BODIES = 400;
 
-    /// Sends a body out of a batch of its own each time, and tells what waits then.
+    /// Sends each body from a separate batch and reports the queued output.
     private static final class Sender extends ChannelInboundHandlerAdapter {
 
         private final CompletableFuture<List<ByteBuf>> waiting;

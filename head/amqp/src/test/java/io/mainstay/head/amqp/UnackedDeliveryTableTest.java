@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/// The book of unsettled deliveries against a sorted map.
+/// Compares the unacked delivery table with a sorted map as the model.
 class UnackedDeliveryTableTest {
 
     private final UnackedDeliveryTable table = new UnackedDeliveryTable();
@@ -74,7 +74,7 @@ class UnackedDeliveryTableTest {
         nextTag++;
     }
 
-    /// Any tag, also one that is not out.
+    /// Picks any tag, including one that is not outstanding.
     private void removeOne(Random random) throws AmqpException {
         long tag = random.nextLong(nextTag + 2);
         if (model.containsKey(tag)) {
@@ -104,7 +104,7 @@ class UnackedDeliveryTableTest {
         }
     }
 
-    /// It may be one of a transaction.
+    /// The entry may belong to a transaction.
     private void keep(long tag, Random random) {
         long sequence = model.remove(tag);
         if (random.nextInt(3) == 0) {
@@ -120,7 +120,8 @@ class UnackedDeliveryTableTest {
         held.clear();
     }
 
-    /// A consumer may think about one delivery for half an hour while others on its channel settle thousands a second.
+    /// A consumer may hold one delivery for half an hour while others on its channel settle
+    /// thousands per second.
     @Test
     void longLivedEntryDoesNotPinSettledEntries() throws Exception {
         add();

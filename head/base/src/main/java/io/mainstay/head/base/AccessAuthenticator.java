@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
 
-/// Asks the domain `access` who a client is.
+/// Authenticates clients against the users of the `access` domain.
 ///
-/// Without users everybody is let in, whatever they send: stock clients send their credentials even
-/// where none are needed. With the first user that ends, on all heads at once and without a
-/// restart.
+/// While there are no users, every client is accepted whatever it sends, because stock clients send
+/// credentials even when none are required. Creating the first user enables authentication on all
+/// heads at once, without a restart.
 ///
-/// @param alwaysRequired credentials are needed even without users: for a node that other machines
+/// @param alwaysRequired requires credentials even without users, for a node that other machines
 ///     can reach
 public record AccessAuthenticator(AccessControl access, boolean alwaysRequired) implements Authenticator {
 

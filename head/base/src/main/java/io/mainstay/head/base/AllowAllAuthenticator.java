@@ -2,7 +2,8 @@ package io.mainstay.head.base;
 
 import java.util.function.Consumer;
 
-/// Lets everybody in, whatever credentials they send: stock clients send theirs even where none are needed.
+/// Accepts every client, whatever credentials it sends: stock clients send credentials even when
+/// none are required.
 final class AllowAllAuthenticator implements Authenticator {
 
     private static final AuthResult GRANTED = new AuthResult.Granted(ClientPrincipal.ANONYMOUS);

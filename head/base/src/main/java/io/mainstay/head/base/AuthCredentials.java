@@ -5,15 +5,16 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/// What a client shows: in the header `Authorization`, or as its protocol has it.
+/// The credentials that a client presents, in the `Authorization` header or in its protocol's own
+/// way.
 public sealed interface AuthCredentials {
 
-    /// Longest header value that is looked at, in characters.
+    /// Max length of a header value that is parsed, in characters.
     int MAX_LENGTH = 4096;
 
     /// RFC 7617; Eureka clients take it from the user info of their service URL.
     record Basic(String user, String password) implements AuthCredentials {
-        /// Never the password.
+        /// Omits the password.
         @Override
         public String toString() {
             return "Basic " + user;
@@ -22,17 +23,18 @@ public sealed interface AuthCredentials {
 
     /// RFC 6750.
     record Bearer(String token) implements AuthCredentials {
-        /// Never the token.
+        /// Omits the token.
         @Override
         public String toString() {
             return "Bearer";
         }
     }
 
-    /// The common name in a certificate that a client has shown and TLS has checked.
+    /// The common name of a client certificate that TLS has verified.
     record Certificate(String name) implements AuthCredentials {}
 
-    /// Parses the value of `Authorization`; `null` if it is absent, of another scheme, or malformed.
+    /// Parses an `Authorization` header. Returns `null` if it is absent or malformed or uses
+    /// another scheme.
     static @Nullable AuthCredentials parse(@Nullable String header) {
         if (header == null || header.length() > MAX_LENGTH) {
             return null;
@@ -52,7 +54,7 @@ public sealed interface AuthCredentials {
         try {
             decoded = Base64.getDecoder().decode(encoded);
         } catch (IllegalArgumentException notBase64) {
-            // Credentials that cannot be read are no credentials; the gate answers 401.
+            // Treat malformed credentials as missing; the caller then responds with 401.
             return null;
         }
         String pair = new String(decoded, StandardCharsets.UTF_8);

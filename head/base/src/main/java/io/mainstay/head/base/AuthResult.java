@@ -1,16 +1,17 @@
 package io.mainstay.head.base;
 
-/// What an [Authenticator] says of credentials.
+/// The result of checking credentials with an [Authenticator].
 public sealed interface AuthResult {
 
     record Granted(ClientPrincipal principal) implements AuthResult {}
 
-    /// Wrong, unknown or blocked: a client is never told which.
+    /// The credentials are wrong, unknown or blocked. The client cannot distinguish these cases.
     record Denied() implements AuthResult {}
 
-    /// Not known yet: ask [Authenticator#check].
+    /// The fast check cannot decide; call [Authenticator#check].
     record NeedsFullCheck() implements AuthResult {}
 
-    /// Cannot be decided now (overload, no leader): the client shall try again.
+    /// Authentication is unavailable because of overload or a missing leader. The client should
+    /// retry.
     record Unavailable() implements AuthResult {}
 }

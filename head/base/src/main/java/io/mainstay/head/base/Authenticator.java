@@ -4,31 +4,37 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
 
-/// Decides who a client is. Implemented where users are kept; called by heads for each request.
+/// Authenticates clients. The component that stores the users implements it, and heads call it for
+/// each request.
 public interface Authenticator {
 
-    /// Whether a request without credentials is refused. False on a loopback node without users.
+    /// Returns whether a request without credentials is rejected. False on a loopback node without
+    /// users.
     boolean isRequired();
 
-    /// Grows when users change: a verdict that was given before may be another one now. 0 where there is nothing to change.
+    /// Returns a number that increases when users change, so that earlier results may be stale.
+    /// Always 0 if users cannot change.
     default long revision() {
         return 0;
     }
 
-    /// Who somebody is now that came in before and stayed, with what they may do now; `null` if they would no longer come in. Cheap, for event loops: it need
-    /// be asked only when [#revision] has grown.
+    /// Returns the current principal and permissions of a client that authenticated earlier, or
+    /// `null` if it would now be rejected. Cheap enough for event loops, and needed only after
+    /// [#revision] has increased.
     default @Nullable ClientPrincipal refresh(ClientPrincipal previous) {
         return previous;
     }
 
-    /// The answer that is known without work: called on the event loop, once for each request, and
-    /// must not block. [AuthResult.NeedsFullCheck] if a password must be hashed first.
+    /// Authenticates without expensive work. Called on the event loop for each request, so it must
+    /// not block. Returns [AuthResult.NeedsFullCheck] if a password must be hashed first.
     AuthResult checkFast(AuthCredentials credentials);
 
-    /// The answer that may take its time (a memory-hard hash). Returns at once; `done` is called once, on any thread.
+    /// Authenticates fully, which may compute a memory-hard hash. Returns immediately; `done` is
+    /// called once, on an arbitrary thread.
     void check(AuthCredentials credentials, Consumer<AuthResult> done);
 
-    /// Lets everybody in: for a node on loopback without users, and for tests.
+    /// Returns an authenticator that accepts every client, for tests and for a loopback node
+    /// without users.
     static Authenticator allowAll() {
         return new AllowAllAuthenticator();
     }

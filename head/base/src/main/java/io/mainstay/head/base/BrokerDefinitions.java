@@ -7,19 +7,20 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/// Users and topology as one file of RabbitMQ's form. Offered by the head that knows that form.
+/// Exports and imports users and topology as a RabbitMQ definitions file. Implemented by the head
+/// that knows this format.
 public interface BrokerDefinitions {
 
-    /// As maps, lists, texts, numbers and booleans.
+    /// Returns the definitions as maps, lists, strings, numbers and booleans.
     Map<String, @Nullable Object> export();
 
-    /// @param user who does it, for the audit log
-    /// @param loop goes on with the work
+    /// @param user the acting user, for the audit log
+    /// @param loop runs the later steps of the import
     CompletableFuture<ImportResult> load(byte[] json, String user, Executor loop);
 
-    /// @param items how many there were
-    /// @param skipped sentences on what has no counterpart here
-    /// @param rejected sentences on what was refused; the others are in
-    /// @param parseError what is wrong with the file, empty: nothing; nothing was changed otherwise
+    /// @param items the number of items in the file
+    /// @param skipped messages about items that have no equivalent here
+    /// @param rejected messages about rejected items; the other items were imported
+    /// @param parseError empty if the file is valid; otherwise the error, and nothing was changed
     record ImportResult(int items, List<String> skipped, List<String> rejected, String parseError) {}
 }

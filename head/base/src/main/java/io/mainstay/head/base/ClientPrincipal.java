@@ -4,12 +4,12 @@ import io.mainstay.access.api.Role;
 
 import java.util.List;
 
-/// Who sent a request.
+/// The authenticated caller of a request.
 ///
-/// @param name user's name, empty for somebody who need not say it
-/// @param role what they may do; each head has one table from roles to its calls
-/// @param namespaces those that they are bound to, sorted; none: they reach all
-/// @param tags words of RabbitMQ's management, see [io.mainstay.access.api.UserTags]; mostly none
+/// @param name the user name; empty for an anonymous caller
+/// @param role the caller's role; each head has one table from roles to permitted calls
+/// @param namespaces the sorted namespaces that the caller is restricted to; empty for all
+/// @param tags RabbitMQ management tags, see [io.mainstay.access.api.UserTags]; usually empty
 public record ClientPrincipal(String name, Role role, List<String> namespaces, List<String> tags) {
 
     public ClientPrincipal {
@@ -17,25 +17,25 @@ public record ClientPrincipal(String name, Role role, List<String> namespaces, L
         tags = List.copyOf(tags);
     }
 
-    /// Somebody without tags.
+    /// Creates a principal without tags.
     public ClientPrincipal(String name, Role role, List<String> namespaces) {
         this(name, role, namespaces, List.of());
     }
 
-    /// Somebody who reaches every namespace.
+    /// Creates a principal with access to all namespaces.
     public ClientPrincipal(String name, Role role) {
         this(name, role, List.of());
     }
 
-    /// Everybody, on a loopback node without users.
+    /// The principal of every caller on a loopback node without users.
     public static final ClientPrincipal ANONYMOUS = new ClientPrincipal("", Role.ADMIN);
 
-    /// Whether what is in that namespace is their business at all.
+    /// Returns whether the caller has any access to the namespace.
     public boolean canAccess(String namespace) {
         return namespaces.isEmpty() || namespaces.contains(namespace);
     }
 
-    /// The name for logs and sentences.
+    /// Returns the name for logs and error messages.
     public String displayName() {
         return name.isEmpty() ? "anonymous" : name;
     }

@@ -4,79 +4,84 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/// The nodes of the cluster, for heads that show and change them. Thread-safe; does not block. What it answers are figures by name, as those of [NodeStatus]; a failure
-/// has a sentence for people.
+/// Cluster status and membership operations for admin heads. Thread-safe; no call blocks.
+///
+/// Results are maps of named values, as in [NodeStatus]. A failure has a user-facing message.
 public interface ClusterAdmin {
 
-    /// Nodes and raft groups, as all nodes that answer within two seconds tell of them.
+    /// Returns the nodes and raft groups, as reported by all nodes that respond within two seconds.
     CompletionStage<Map<String, Object>> overview();
 
-    /// Whether a node can be stopped at this moment without a standstill, and if not why.
+    /// Checks whether a node can be stopped now without an outage, and gives the reason if not.
     ///
-    /// @param node its name or number
+    /// @param node the node's name or id
     CompletionStage<Map<String, Object>> checkSafeToStop(String node);
 
-    /// Lets one more node in.
+    /// Invites one more node to join the cluster.
     ///
-    /// @param address `host:port` at which it will reach this one; without a port the usual one. Empty will do for a node that has others
+    /// @param address the `host:port` at which the new node will reach this one; the port is
+    ///     optional. May be empty if this node already has peers
     CompletionStage<Map<String, Object>> invite(String address);
 
-    /// Has a node lead nothing, so that it can be stopped without a pause, or lead again.
+    /// Moves all leadership off a node so that it can be stopped without a pause, or lets it lead
+    /// again.
     ///
-    /// @param node its name or number
+    /// @param node the node's name or id
     CompletionStage<Map<String, Object>> drain(String node, boolean drained);
 
-    /// Has all nodes write what their newest common release reads, from which there is no way back to the one before.
+    /// Finalizes an upgrade: all nodes switch to the newest format level that they all support. A
+    /// downgrade is impossible afterwards.
     ///
-    /// @param dryRun only says so
+    /// @param dryRun only reports what would change
     CompletionStage<Map<String, Object>> finalizeUpgrade(boolean dryRun);
 
-    /// Gives all nodes certificates of a new authority.
+    /// Issues certificates from a new CA to all nodes.
     CompletionStage<Map<String, Object>> rotateCa();
 
-    /// What would happen if a node was taken out of the cluster for good, and whether it can be.
+    /// Reports whether a node can be removed permanently, and what the effect would be.
     ///
-    /// @param node its name or number
+    /// @param node the node's name or id
     CompletionStage<Map<String, Object>> planRemoval(String node);
 
-    /// Takes a node out of the cluster for good, unless the others would stand still without it.
+    /// Removes a node permanently, unless the remaining nodes would be unavailable without it.
     ///
-    /// @param node its name or number
-    /// @param allowDataLoss also if something is on no other node
+    /// @param node the node's name or id
+    /// @param allowDataLoss removes it even if it has the only replica of some data
     CompletionStage<Map<String, Object>> remove(String node, boolean allowDataLoss);
 
-    /// What would happen if another node took the place of one, and whether it can.
+    /// Reports whether another node can replace this one, and what the effect would be.
     ///
-    /// @param node its name or number
+    /// @param node the node's name or id
     CompletionStage<Map<String, Object>> planReplacement(String node);
 
-    /// Has another node take the place of one, which goes when nothing needs it any more; or has it
-    /// stay after all.
+    /// Starts or cancels the replacement of a node. The old node is removed once nothing depends on
+    /// it.
     ///
-    /// @param node its name or number
-    /// @param allowDataLoss also if queues are on this node only
+    /// @param node the node's name or id
+    /// @param allowDataLoss replaces it even if it has the only replica of some queues
     CompletionStage<Map<String, Object>> replace(String node, boolean cancel, boolean allowDataLoss);
 
-    /// Has each node lead about the same, by what the raft groups have to do.
+    /// Balances leadership across the nodes by the load of the raft groups.
     ///
-    /// @param measurePeriod how long that is watched
-    /// @param roundRobin has each lead as many raft groups as the next one instead, as it is unless
-    ///     somebody asks
-    /// @param dryRun only says what would change
+    /// @param measurePeriod the time over which the load is measured
+    /// @param roundRobin gives each node the same number of raft groups instead, which is the
+    ///     default distribution
+    /// @param dryRun only reports what would change
     CompletionStage<Map<String, Object>> rebalance(
             Duration measurePeriod, boolean roundRobin, boolean dryRun);
 
-    /// Whose copies of queues had better be on which other node, by free disk and load; or what happens if those of one node go to another.
+    /// Plans a move of queue replicas from one node to another, or recommends one based on free
+    /// disk space and load.
     ///
-    /// @param from its name or number, and `to` likewise; both empty: what is best
+    /// @param from a node's name or id, as is `to`; leave both empty for a recommendation
     CompletionStage<Map<String, Object>> planReplicaMove(String from, String to);
 
-    /// Has the copies of queues of one node go to another, see [#planReplicaMove]. The first keeps
-    /// them until all are there.
+    /// Moves the queue replicas of one node to another, see [#planReplicaMove]. The source keeps
+    /// its replicas until the target has all of them.
     CompletionStage<Map<String, Object>> moveReplicas(String from, String to);
 
-    /// Has the copies that are about to leave a node stay there.
+    /// Cancels the pending move of replicas off a node.
     ///
-    /// @param node its name or number
+    /// @param node the node's name or id
     CompletionStage<Map<String, Object>> cancelReplicaMove(String node);
 }

@@ -7,12 +7,14 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 
-/// The user `guest`, whose password everybody knows, enters from this machine only: RabbitMQ's rule, and here that of every port.
+/// Restricts the user `guest`, whose password is public, to connections from this machine. This is
+/// RabbitMQ's rule, applied here to every port.
 public final class GuestRule {
 
     private GuestRule() {}
 
-    /// @param remote who sent the request; `null` or no address of IP: not over a network
+    /// @param remote the client's address; `null` or a non-IP address means that the request did
+    ///     not come over a network
     public static boolean isAllowed(String user, @Nullable SocketAddress remote) {
         return !user.equals(AccessLimits.GUEST)
                 || !(remote instanceof InetSocketAddress address)

@@ -2,13 +2,16 @@ package io.mainstay.head.base;
 
 import java.util.List;
 
-/// One protocol that is served. Made by a [HeadFactory], ended before the domains that it speaks for.
+/// A running server for one wire protocol. Created by a [HeadFactory], and closed before the
+/// domains that it uses.
 public interface Head extends AutoCloseable {
 
-    /// What it listens on at this moment. A head may open a port later, when there is something to serve; one that is open stays so.
+    /// Returns the current endpoints. A head may open a port later, when it has something to serve;
+    /// an open port stays open.
     List<Endpoint> endpoints();
 
-    /// Takes no more clients and ends those there are. Idempotent; not on an event loop.
+    /// Stops accepting clients and disconnects the existing ones. Idempotent; must not be called on
+    /// an event loop.
     @Override
     void close();
 }

@@ -11,18 +11,19 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// What a head gets from its node.
+/// The settings and services that the node provides to a head.
 ///
-/// @param settings of the whole node
-/// @param node who the node is
-/// @param host address to bind
-/// @param loopback whether only this machine can reach it
-/// @param tls certificate and key for all ports, `null`: TLS is off
-/// @param authenticator who a client is
-/// @param services what domains and other heads offer
-/// @param endpoints of all heads that listen at this moment
-/// @param meters for figures of the head
-/// @param resources takes what a head opens in [HeadFactory#prepare]; ended when all heads are
+/// @param settings the settings of the whole node
+/// @param node the node's identity
+/// @param host the address to bind
+/// @param loopback whether only this machine can reach the node
+/// @param tls the certificate and key for all ports, or `null` if TLS is off
+/// @param authenticator authenticates clients
+/// @param services the services that domains and other heads provide
+/// @param endpoints the current endpoints of all heads
+/// @param meters the registry for the head's metrics
+/// @param resources registers resources opened in [HeadFactory#prepare], which are closed after all
+///     heads
 public record HeadContext(
         SettingValues settings,
         NodeIdentity node,
@@ -36,12 +37,12 @@ public record HeadContext(
         MetricRegistry meters,
         Consumer<AutoCloseable> resources) {
 
-    /// @param id `node.id`
-    /// @param cluster id of the cluster
-    /// @param version of Mainstay
+    /// @param id the value of `node.id`
+    /// @param cluster the cluster id
+    /// @param version the Mainstay version
     public record NodeIdentity(String id, String cluster, String version) {}
 
-    /// URL of a port that is listened on at this moment, otherwise empty.
+    /// Returns the URL of the named port, or an empty string if it is not open now.
     public String address(String port) {
         return endpoints.get().stream()
                 .filter(endpoint -> endpoint.id().equals(port))

@@ -7,38 +7,40 @@ import io.mainstay.common.setting.SettingValues;
 import java.io.IOException;
 import java.util.List;
 
-/// How a protocol comes into the program: its ports, its settings, and its start. The server has a list of these and knows no more of any of them.
+/// Plugs a protocol into the server: declares its ports and settings, and starts its [Head]. The
+/// server knows protocols only through a list of these factories.
 ///
 /// ```
-/// ports, settings → the configuration is read → check → prepare, all heads → start, one after the other
+/// ports, settings → load configuration → check → prepare all heads → start each head in order
 /// ```
 public interface HeadFactory {
 
-    /// Those that it may listen on, the main one first.
+    /// Returns the ports that the head may listen on, the main one first.
     List<HeadPort> ports();
 
-    /// Its own keys beside those of its ports.
+    /// Returns the head's settings, apart from those of its ports.
     default List<Setting> settings() {
         return List.of();
     }
 
-    /// What is wrong with values that are right each for itself. Reads no files.
+    /// Validates combinations of values that are each valid on their own. Reads no files.
     default List<SettingViolation> check(SettingValues values) {
         return List.of();
     }
 
-    /// Whether it is started. By default: if one of its ports is on.
+    /// Returns whether the head is started. By default it is if one of its ports is enabled.
     default boolean isEnabled(SettingValues values) {
         return ports().stream().anyMatch(port -> port.isEnabled(values));
     }
 
-    /// Whether the node starts without this head where another program has its port, as long as nobody has set one of the port's keys: it came with a later release, and
-    /// who ran a node beside that program before still can.
+    /// Returns whether the node starts without this head if another program uses its port and none
+    /// of the port's keys is set. Meant for heads added in a later release, so that a node that ran
+    /// beside that program still starts after an upgrade.
     default boolean toleratesPortConflict() {
         return false;
     }
 
-    /// Whether that holds for these values.
+    /// Returns whether a port conflict is tolerated with these settings.
     default boolean toleratesPortConflict(SettingValues values) {
         return toleratesPortConflict()
                 && ports().stream()
@@ -48,18 +50,21 @@ public interface HeadFactory {
                                                 || values.isExplicitlySet(port.id() + ".enabled"));
     }
 
-    /// Whether its clients need topics or transactions: where the node has no copy of those the head does not listen.
+    /// Returns whether the head's clients need topics or transactions. Such a head does not listen
+    /// on a node without replicas of them.
     default boolean requiresDataReplica() {
         return false;
     }
 
-    /// Offers other heads what they may ask of this one. Called before any head starts, whether this one will or not.
+    /// Registers the services that this head provides to other heads. Called before any head
+    /// starts, even if this one is disabled.
     ///
-    /// @throws IOException with a sentence for people
+    /// @throws IOException with a user-facing message
     default void prepare(HeadContext context) throws IOException {}
 
-    /// Listens; returns when clients are served.
+    /// Starts listening, and returns once clients can be served.
     ///
-    /// @throws IOException with a sentence for people, as [PortUnavailableException]; nothing is left open then
+    /// @throws IOException with a user-facing message, such as [PortUnavailableException]; no
+    ///     resources are left open
     Head start(HeadContext context) throws IOException;
 }

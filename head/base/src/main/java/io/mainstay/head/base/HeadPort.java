@@ -8,11 +8,10 @@ import java.util.List;
 
 /// A port that a head may listen on. Its keys are `<id>.port` and `<id>.enabled`.
 ///
-/// @param id its name in keys, in the ready file and in sentences about it: lower case, words
-///     joined by `-`
-/// @param defaultPort where the protocol's clients look
-/// @param description what it is for, a few words for the reference page
-/// @param tlsOnly whether there is nothing to listen for without a certificate
+/// @param id the port's name in keys, the ready file and messages: lower-case words joined by `-`
+/// @param defaultPort the protocol's well-known port
+/// @param description the port's purpose in a few words, for the reference page
+/// @param tlsOnly whether the port opens only if a certificate is configured
 public record HeadPort(String id, int defaultPort, String description, boolean tlsOnly) {
 
     public HeadPort(String id, int defaultPort, String description) {
@@ -35,12 +34,12 @@ public record HeadPort(String id, int defaultPort, String description, boolean t
                         "Enables the " + id + " listener."));
     }
 
-    /// 0: a free one.
+    /// Returns the configured port; 0 means any free port.
     public int port(SettingValues values) {
         return values.intValue(id + ".port");
     }
 
-    /// Whether it is turned on, and there is a certificate if it needs one.
+    /// Returns whether the port is enabled and has a certificate if it needs one.
     public boolean isEnabled(SettingValues values) {
         return values.isOn(id + ".enabled")
                 && (!tlsOnly || values.path("tls.certificate").isPresent());

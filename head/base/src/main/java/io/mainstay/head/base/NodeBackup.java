@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.function.Consumer;
 
-/// Makes backups of the node that runs. Thread-safe.
+/// Creates online backups of the running node. Thread-safe.
 public interface NodeBackup {
 
-    /// Writes one, on a thread of its own, as it was at one moment.
+    /// Writes a point-in-time backup on a dedicated thread.
     ///
-    /// @param out may block, and fails if nobody takes the backup any more; never closed here
-    /// @param done told `null`, or a failure whose message is a sentence for people; then what was
-    ///     written is no backup
+    /// @param out may block, and fails if the receiver has gone; this method never closes it
+    /// @param done receives `null` on success, or an exception with a user-facing message; the
+    ///     output is then not a valid backup
     void write(OutputStream out, Consumer<@Nullable IOException> done);
 }

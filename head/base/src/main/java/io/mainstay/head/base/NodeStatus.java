@@ -6,19 +6,20 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/// What a node says of itself as a whole, for heads that show it. Thread-safe; does not block.
+/// The status and metrics of the node, for heads that report them. Thread-safe; no call blocks.
 public interface NodeStatus {
 
-    /// Figures by name, made anew for each call: text, numbers, maps and lists of them.
+    /// Returns named stats, computed on each call: strings, numbers, and maps and lists of them.
     Map<String, Object> overview();
 
-    /// What was, by name: series and events.
+    /// Returns recorded time series and events by name.
     ///
-    /// @param lastMs how far back, at most a day
-    /// @param stepMs 5,000 for the last hour, 60,000 for the day
+    /// @param lastMs the time range up to now, at most a day
+    /// @param stepMs the resolution: 5,000 for the last hour, 60,000 for the day
     Map<String, Object> history(long lastMs, long stepMs);
 
-    /// Whether clients are served: all raft groups have a leader and the journal takes writes.
+    /// Returns whether the node serves clients: all raft groups have a leader and the journal
+    /// accepts writes.
     boolean isReady();
 
     /// All metrics in Prometheus' text format.
@@ -31,19 +32,19 @@ public interface NodeStatus {
         return List.of();
     }
 
-    /// @param node its name
+    /// @param node the node's name
     record PeerAlarm(String node, boolean memoryLow, boolean diskLow) {}
 
-    /// What the machine tells of the process.
+    /// Returns process stats from the operating system and the JVM.
     ProcessStats process();
 
-    /// When the certificate expires that clients are shown; `null` without TLS.
+    /// Returns the expiry time of the certificate presented to clients, or `null` without TLS.
     @Nullable Instant certificateExpiry();
 
-    /// @param memoryUsedBytes what is needed of heap and buffers, garbage not among it
-    /// @param memoryLimitBytes above it publishers are blocked
-    /// @param diskFreeBytes where the data directory lies
-    /// @param diskLimitBytes below it publishers are blocked
+    /// @param memoryUsedBytes the heap and buffer memory in use, excluding garbage
+    /// @param memoryLimitBytes publishers are blocked above this value
+    /// @param diskFreeBytes the free space on the data directory's file system
+    /// @param diskLimitBytes publishers are blocked below this value
     record Resources(
             long memoryUsedBytes,
             long memoryLimitBytes,

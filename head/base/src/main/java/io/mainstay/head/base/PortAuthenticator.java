@@ -8,17 +8,19 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Asks for a user where a port is closed, and lets everybody in while it is open.
+/// Applies a per-port policy: authenticates clients while the port requires it, and accepts all
+/// clients otherwise.
 ///
-/// @param delegate who a client is
-/// @param authRequired whether credentials are needed now
-/// @param checksOptionalCredentials whether credentials are looked at that come without need: true
-///     where a caller may do more as somebody, false for
-///     stock clients, which send theirs wherever they go
+/// @param delegate authenticates the credentials
+/// @param authRequired whether the port requires credentials now
+/// @param checksOptionalCredentials whether credentials are checked even when they are not
+///     required: true if an authenticated caller gets more permissions, false for stock clients,
+///     which always send credentials
 public record PortAuthenticator(Authenticator delegate, BooleanSupplier authRequired, boolean checksOptionalCredentials)
         implements Authenticator {
 
-    /// For a port that users of messaging leave open, see [io.mainstay.access.api.PortAuthPolicy].
+    /// Returns the authenticator for a port that has its own authentication policy, see
+    /// [io.mainstay.access.api.PortAuthPolicy].
     public static Authenticator of(HeadContext context, AuthPort port) {
         AccessControl access = context.services().get(AccessControl.class);
         return new PortAuthenticator(

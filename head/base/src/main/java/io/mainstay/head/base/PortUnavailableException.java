@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.util.Map;
 
-/// A head cannot listen where it shall; its message is the sentence that a person needs.
+/// Thrown when a head cannot listen on its configured address. The message is user-facing.
 public final class PortUnavailableException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -23,9 +23,9 @@ public final class PortUnavailableException extends IOException {
         super(message, cause);
     }
 
-    /// @param head its name: the key of its port is `<head>.port`
-    /// @param host address that it should listen on
-    /// @param port 0 if any free one would have done
+    /// @param head the head's name, as in the key `<head>.port`
+    /// @param host the address to bind
+    /// @param port 0 for any free port
     public static PortUnavailableException of(String head, String host, int port, Throwable cause) {
         String address = host + ":" + port;
         if (!isAddressInUse(cause)) {
@@ -41,7 +41,7 @@ public final class PortUnavailableException extends IOException {
                 cause);
     }
 
-    /// The native transport has its own class for what the JDK calls a BindException.
+    /// Netty's native transport throws its own exception type instead of `BindException`.
     private static boolean isAddressInUse(Throwable cause) {
         return cause instanceof BindException
                 || (cause instanceof IOException

@@ -1,14 +1,15 @@
 package io.mainstay.head.base;
 
-/// What the operating system and the JVM tell of the node's process; all of it is measured. -1: the
-/// system does not tell.
+/// Measurements of the node's process from the operating system and the JVM. A value is -1 if the
+/// system does not report it.
 ///
-/// @param openFiles file descriptors in use, and how many there may be
-/// @param threads in the process, and how many it may have
-/// @param loadAverage threads of the machine that wait for a processor, of the last minute
-/// @param gcCount of garbage, and `collectedBytes` what they freed, since the start
-/// @param journalBytes written to the journal, with `syncs` and the time that they took
-/// @param memory by kind
+/// @param openFiles the file descriptors in use; `maxFiles` is their limit
+/// @param threads the threads of the process; `maxThreads` is their limit
+/// @param loadAverage the machine's threads waiting for a CPU, over the last minute
+/// @param gcCount the garbage collections since startup; `collectedBytes` is the memory they freed
+/// @param journalBytes the bytes written to the journal; `syncs` and `syncNanos` are the count and
+///     duration of its syncs
+/// @param memory the memory use by kind
 public record ProcessStats(
         long openFiles,
         long maxFiles,
@@ -22,9 +23,10 @@ public record ProcessStats(
         long syncNanos,
         Memory memory) {
 
-    /// @param heap in use, garbage among it, and `heapCommitted` what the JVM took for it
-    /// @param code classes and what was compiled
-    /// @param buffers beside the heap: messages on their way to and from sockets
-    /// @param resident what the process has of the machine's memory
+    /// @param heap the heap in use, including garbage; `heapCommitted` is the heap that the JVM has
+    ///     committed
+    /// @param code the memory for classes and compiled code
+    /// @param buffers the off-heap buffers for socket I/O
+    /// @param resident the resident set size of the process
     public record Memory(long heap, long heapCommitted, long code, long buffers, long resident) {}
 }

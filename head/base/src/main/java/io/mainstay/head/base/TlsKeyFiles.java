@@ -2,7 +2,7 @@ package io.mainstay.head.base;
 
 import java.nio.file.Path;
 
-/// What a port needs to speak TLS; both files can be used and belong together.
+/// The files that a port needs for TLS. Both are valid, and the key matches the certificate.
 ///
 /// @param certificate PEM file with the certificate chain
 /// @param key PEM file with the private key (PKCS #8)

@@ -24,13 +24,15 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What the two files of TLS hold, once they can be used and belong together. Otherwise a client would be the first to notice.
+/// A certificate chain and its private key, loaded from PEM files and checked to match. Without
+/// this check, a client would be the first to notice a bad file.
 ///
-/// @param chain the first certificate is the server's own
-/// @param key that of the first certificate
+/// @param chain the chain, starting with the server's own certificate
+/// @param key the private key of the first certificate
 public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
 
-    /// No chain and no key is near it; a device or a log that was named by mistake is not read to its end.
+    /// Far above any real chain or key. Limits the read if the path points to a device or a log by
+    /// mistake.
     private static final int MAX_BYTES = 1 << 20;
 
     private static final Pattern KEY =
@@ -40,8 +42,8 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
         chain = List.copyOf(chain);
     }
 
-    /// @param certificateSetting what the configuration calls the first file, for sentences;
-    ///     `keySetting` the second
+    /// @param certificateSetting the configuration key of the certificate file, for error messages;
+    ///     `keySetting` is that of the key file
     public static TlsKeyMaterial read(String certificateSetting, String keySetting, TlsKeyFiles files)
             throws InvalidFileException {
         List<X509Certificate> chain = readCertificates(certificateSetting, files.certificate());
@@ -56,9 +58,9 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
         return new TlsKeyMaterial(chain, key);
     }
 
-    /// The certificates of a PEM file, at least one.
+    /// Reads the certificates of a PEM file, which must contain at least one.
     ///
-    /// @param key of the configuration
+    /// @param key the configuration key, for error messages
     public static List<X509Certificate> readCertificates(String key, Path file) throws InvalidFileException {
         byte[] bytes = read(key, file);
         try {
@@ -77,9 +79,10 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
         throw new InvalidFileException(key, file, "contains no PEM certificate");
     }
 
-    /// The lists of revoked certificates in a PEM file, at least one; each is signed by one of the authorities.
+    /// Reads the certificate revocation lists (CRLs) of a PEM file, which must contain at least
+    /// one. Each must be signed by one of the CAs.
     ///
-    /// @param key of the configuration
+    /// @param key the configuration key, for error messages
     public static List<X509CRL> readCrls(
             String key, Path file, List<X509Certificate> trustedCas) throws InvalidFileException {
         byte[] bytes = read(key, file);
@@ -118,7 +121,7 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
             crl.verify(ca.getPublicKey());
             return true;
         } catch (GeneralSecurityException invalidSignature) {
-            // An earlier key of the same name, or somebody else.
+            // Signed with an older key of the same CA, or by another issuer with the same name.
             return false;
         }
     }
@@ -145,7 +148,7 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
         }
     }
 
-    /// What one signs the other verifies.
+    /// Checks that the keys match by signing with one and verifying with the other.
     private static boolean isKeyPair(PublicKey publicKey, PrivateKey key) {
         String algorithm =
                 switch (publicKey.getAlgorithm()) {
@@ -162,7 +165,7 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
             signature.update(new byte[32]);
             return signature.verify(signed);
         } catch (GeneralSecurityException mismatch) {
-            // Keys of different sizes or curves say it so.
+            // Keys of different sizes or curves fail with an exception.
             return false;
         }
     }
@@ -183,7 +186,7 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
         }
     }
 
-    /// Says which file cannot be used, and why.
+    /// Thrown for an unusable TLS file. The message names the file and the reason.
     public static final class InvalidFileException extends Exception {
         private static final long serialVersionUID = 1L;
 

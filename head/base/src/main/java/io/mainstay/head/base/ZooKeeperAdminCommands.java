@@ -5,16 +5,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 
-/// What ZooKeeper's admin server answers by HTTP. Offered by the head that speaks its protocol.
+/// The commands of ZooKeeper's HTTP AdminServer. Implemented by the ZooKeeper head.
 public interface ZooKeeperAdminCommands {
 
-    /// The full names of all commands, in order.
+    /// Returns the sorted full names of all commands.
     List<String> names();
 
-    /// @param name full, or the word of four letters
-    /// @return values as texts, numbers, booleans, lists and maps; `null`: there is no such command
+    /// @param name the full name or the four-letter alias
+    /// @return strings, numbers, booleans, lists and maps by name, or `null` for an unknown command
     @Nullable Map<String, @Nullable Object> execute(String name);
 
-    /// Address of the client that has a session at this node; empty: there is none.
+    /// Returns the address of the session's client, or an empty string if it is not connected to
+    /// this node.
     String clientAddress(long session);
 }

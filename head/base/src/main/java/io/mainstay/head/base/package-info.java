@@ -1,6 +1,8 @@
-/// What every head needs, whatever it speaks: who is calling, and the sentence for a port that cannot be had.
+/// The protocol-independent basis of all heads: their lifecycle and ports, client authentication,
+/// and the interfaces to the node.
 ///
-/// Nothing here knows a network library. Binary heads stand on `head/tcp` beside it, HTTP heads on `head/web`. Start with [Authenticator].
+/// This package uses no network library. Binary protocols build on `head/tcp`, HTTP protocols on
+/// `head/web`. Start with [Authenticator].
 @NullMarked
 package io.mainstay.head.base;
 

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Over a real `meta` group.
+/// Tests the authenticator against a real `meta` raft group.
 class AccessAuthenticatorTest {
 
     private static final AuthCredentials ROOT = new AuthCredentials.Basic("root", "root password");

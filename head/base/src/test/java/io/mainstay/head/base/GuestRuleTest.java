@@ -10,7 +10,7 @@ import java.net.UnknownHostException;
 
 class GuestRuleTest {
 
-    /// An IP address in text: nothing is looked up.
+    /// Parses an IP literal, without a DNS lookup.
     private static InetSocketAddress at(String address) throws UnknownHostException {
         return new InetSocketAddress(InetAddress.getByName(address), 1);
     }

@@ -9,19 +9,19 @@ import io.vertx.core.http.RequestOptions;
 
 import java.net.URI;
 
-/// How a branch is asked over HTTP, and how its answer is read.
+/// Encodes a branch call as an HTTP request, and decodes the response.
 interface BranchCodec {
 
-    /// Completes a request that has server, host and port.
+    /// Completes a request whose server, host and port are already set.
     ///
-    /// @param request gets method, path and headers
-    /// @return the body
-    /// @throws InvalidDtmRequestException if what is to be sent cannot be sent like this
+    /// @param request receives the method, path and headers
+    /// @return the request body
+    /// @throws InvalidDtmRequestException if the payload cannot be encoded for this protocol
     Buffer encodeRequest(BranchCall call, URI uri, RequestOptions request) throws InvalidDtmRequestException;
 
     Future<CallResult> decodeResponse(HttpClientResponse response);
 
-    /// Of the address in the log.
+    /// Returns the codec for the protocol of a stored address.
     static BranchCodec of(BranchProtocol protocol) {
         return switch (protocol) {
             case HTTP -> new HttpBranchCodec();
@@ -30,7 +30,7 @@ interface BranchCodec {
         };
     }
 
-    /// Path and query, at least `/`.
+    /// Returns the path and query string; at least `/`.
     static String path(URI uri) {
         String path =
                 uri.getRawPath() == null || uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();

@@ -4,7 +4,8 @@ import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.TransactionMode;
 import io.vertx.core.buffer.Buffer;
 
-/// What a branch is asked, in dtm's words. The program of a workflow is asked for the workflow's name, with the data that it began with; it noted both.
+/// The operation and payload of a branch call, as dtm sends them. For a workflow they are its name
+/// and its initial data, both stored when it was prepared.
 ///
 /// @param op `action`, `compensate` and so on, or the name of a workflow
 record BranchInvocation(String op, Buffer payload) {

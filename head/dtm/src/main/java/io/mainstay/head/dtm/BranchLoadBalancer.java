@@ -11,7 +11,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Finds a service that is named by `lb://service/path`: its instances that are up, one after the other. Thread-safe.
+/// Resolves `lb://service/path` by round robin over the service's instances that are up.
+/// Thread-safe.
 final class BranchLoadBalancer {
 
     private final ServiceRegistry registry;
@@ -21,11 +22,11 @@ final class BranchLoadBalancer {
         this.registry = registry;
     }
 
-    /// `scheme://host:port` of an instance; empty if none is up.
+    /// Returns `scheme://host:port` of the next instance; empty if none is up.
     Optional<String> next(String service) {
         var view = registry.view(InstanceKey.DEFAULT_NAMESPACE);
         ServiceInstancesView found = view.service(service);
-        // Eureka's clients register in upper case and ask in any.
+        // Eureka clients register names in upper case, but look them up in any case.
         found = found == null ? view.service(service.toUpperCase(Locale.ROOT)) : found;
         if (found == null) {
             return Optional.empty();

@@ -7,8 +7,8 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/// How the branches of a transaction are called. dtm's clients say it once for all of them, and send addresses that mean nothing without it; the log has addresses that
-/// say it themselves.
+/// The protocol used to call a branch. dtm clients specify it once per transaction, separately from
+/// the addresses. The log stores it as part of each address.
 ///
 /// | protocol | address as sent | in the log |
 /// |---|---|---|
@@ -25,7 +25,7 @@ enum BranchProtocol {
 
     private final String dtmName;
 
-    /// What stands in front of an address that somebody sent.
+    /// Prepended to a client's address before it is stored.
     private final String prefix;
 
     BranchProtocol(String dtmName, String prefix) {
@@ -33,12 +33,11 @@ enum BranchProtocol {
         this.prefix = prefix;
     }
 
-    /// dtm's word for it.
     String dtmName() {
         return dtmName;
     }
 
-    /// @param dtmName empty: `fallback`
+    /// @param dtmName if empty, `fallback` is returned
     static BranchProtocol of(String dtmName, BranchProtocol fallback) throws InvalidDtmRequestException {
         if (dtmName.isEmpty()) {
             return fallback;
@@ -52,19 +51,19 @@ enum BranchProtocol {
                 "protocol is '%s', allowed: http, json-rpc, grpc".formatted(dtmName));
     }
 
-    /// The protocol of an address in the log.
+    /// Returns the protocol of a stored address.
     static BranchProtocol ofAddress(String address) {
         return address.startsWith(GRPC.prefix)
                 ? GRPC
                 : address.startsWith(JSON_RPC.prefix) ? JSON_RPC : HTTP;
     }
 
-    /// The address for the log, of one as it was sent.
+    /// Converts a client's address to its stored format.
     String toStoredAddress(String original) {
         boolean hasScheme = original.isEmpty() || original.contains("://");
         return switch (this) {
             case HTTP -> original;
-            // Like dtm: other addresses are called as usual.
+            // As in dtm, other addresses are called with plain HTTP.
             case JSON_RPC ->
                     original.startsWith("http") && original.contains("method") ? prefix + original : original;
             case GRPC ->
@@ -74,12 +73,12 @@ enum BranchProtocol {
         };
     }
 
-    /// An address of the log as it was sent.
+    /// Converts a stored address back to the format that the client sent.
     static String toClientAddress(String address) {
         return address.substring(ofAddress(address).prefix.length());
     }
 
-    /// The payload for the log: text, but in base64 for a branch that is called by gRPC.
+    /// Converts a payload to its stored format: base64 for a gRPC branch, otherwise a string.
     static String toStoredPayload(String address, byte[] original) throws InvalidDtmRequestException {
         if (ofAddress(address) == GRPC || address.startsWith(BYTES_TOPIC)) {
             return Base64.getEncoder().encodeToString(original);

@@ -8,7 +8,7 @@ import io.vertx.core.http.HttpClientResponse;
 import java.nio.charset.StandardCharsets;
 
 /// The body of a branch's response. Stores its start, and searches all of it for dtm's result
-/// words. The request timeout bounds how much is read. Confined to the response's event loop.
+/// keywords. The request timeout bounds how much is read. Confined to the response's event loop.
 final class BranchResponseBody {
 
     private static final int MAX_STORED_BYTES = 64 << 10;
@@ -17,7 +17,7 @@ final class BranchResponseBody {
 
     private final Buffer start = Buffer.buffer();
 
-    /// The last bytes so far: a word may continue in the next chunk.
+    /// The last bytes so far: a keyword may continue in the next chunk.
     private String tail = "";
 
     private boolean hasFailure;

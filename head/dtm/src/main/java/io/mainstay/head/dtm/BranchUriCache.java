@@ -5,12 +5,13 @@ import java.net.URISyntaxException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Addresses of branches that were read of late: most transactions name the same few, and each is read at every check and call. Thread-safe.
+/// Caches parsed branch addresses. Most transactions use the same few, and each is parsed for every
+/// validation and call. Thread-safe.
 final class BranchUriCache {
 
     private static final int MAX_ENTRIES = 1_000;
 
-    /// Longer ones have data in them, and do not come again.
+    /// Longer addresses contain request data and are unlikely to repeat.
     private static final int MAX_CACHED_LENGTH = 300;
 
     private final Map<String, URI> cache = new ConcurrentHashMap<>();

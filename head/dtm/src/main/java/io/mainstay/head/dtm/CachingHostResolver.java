@@ -8,7 +8,7 @@ import java.net.InetAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Addresses of host names, asked for on a thread that may wait, and known for some seconds. Thread-safe.
+/// Resolves host names on a worker thread, and caches the addresses for a few seconds. Thread-safe.
 final class CachingHostResolver {
 
     private static final long TTL_NANOS = 5_000_000_000L;
@@ -25,7 +25,7 @@ final class CachingHostResolver {
         this.clock = clock;
     }
 
-    /// @param host a name, or an address in text; an IPv6 address may stand in brackets
+    /// @param host a name or an IP address; an IPv6 address may be in brackets
     Future<InetAddress> resolve(String host) {
         CacheEntry cached = cache.get(host);
         if (cached != null && cached.expiresNanos() - clock.nanoTime() > 0) {

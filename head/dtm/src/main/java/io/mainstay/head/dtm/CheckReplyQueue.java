@@ -28,7 +28,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// A queue of this node, in one virtual host, to which senders answer that were asked what became of their local transactions. It lives as long as the node listens to it. On its loop only.
+/// This node's reply queue in one virtual host. Senders of transactional messages publish their
+/// responses to check calls here.
+///
+/// The queue exists for as long as this node consumes from it. Confined to its event loop.
 final class CheckReplyQueue implements DeliveryListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckReplyQueue.class);
@@ -45,7 +48,7 @@ final class CheckReplyQueue implements DeliveryListener {
     private final Context loop;
     private final Map<String, Consumer<CallResult>> pendingReplies = new HashMap<>();
 
-    /// Questions that are to be sent when somebody listens to answers.
+    /// Check requests to send once the consumer has subscribed.
     private final Map<String, Consumer<String>> unsentChecks = new HashMap<>();
 
     private State state = State.NONE;
@@ -58,8 +61,8 @@ final class CheckReplyQueue implements DeliveryListener {
         this.loop = loop;
     }
 
-    /// @param id that the answer names
-    /// @param send told the name of the queue when answers are heard there
+    /// @param id the correlation id of the expected reply
+    /// @param send receives the queue name once the consumer has subscribed
     void expect(String id, Consumer<CallResult> done, Consumer<String> send) {
         pendingReplies.put(id, done);
         if (state == State.LISTENING) {
@@ -104,7 +107,7 @@ final class CheckReplyQueue implements DeliveryListener {
                 this);
     }
 
-    /// The next question begins anew.
+    /// Fails the unsent checks. The next check declares a new queue.
     private void onQueueLost(String reason) {
         state = State.NONE;
         LOG.debug("{}", reason);

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// The calls of dtm's HTTP API but for those that only look.
+/// The routes of dtm's HTTP API that change transactions, plus ping, version and metrics.
+/// [DtmQueryCalls] has the queries.
 final class DtmCalls {
 
     private final GlobalTransactionCoordinator transactions;
@@ -84,7 +85,8 @@ final class DtmCalls {
                 .end(metrics.get());
     }
 
-    /// Not of dtm: a service says what it has done, and hears where the log says something else.
+    /// An extension to dtm's API: a service reports the calls that it executed, and receives the
+    /// discrepancies with the log.
     private void report(DtmHttpExchange request) {
         request.body(
                 body -> {

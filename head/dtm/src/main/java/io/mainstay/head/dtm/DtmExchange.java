@@ -6,24 +6,25 @@ import io.mainstay.transactions.api.TransactionOutcome;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Who asks for something, in whichever protocol, and how that one is answered: once.
+/// One request from a dtm client, in any protocol: identifies the client and sends exactly one
+/// response.
 interface DtmExchange {
 
-    /// dtm's word for how it went, for clients that do not look at the status.
+    /// The field with dtm's result keyword, for clients that ignore the status code.
     String RESULT = "dtm_result";
 
     ClientPrincipal principal();
 
-    /// How branches are called whose addresses do not say it.
+    /// Returns the protocol for branches whose addresses do not specify one.
     BranchProtocol protocol();
 
-    /// Brings an outcome to where this caller can be answered, from whatever thread it comes on.
+    /// Wraps a callback so that it runs on this request's event loop, whichever thread invokes it.
     <T> Consumer<T> onLoop(Consumer<T> callback);
 
     void respond(Map<String, Object> value);
 
-    /// @param status of HTTP
-    /// @param result dtm's word; empty: none fits
+    /// @param status the HTTP status
+    /// @param result dtm's result keyword; empty if none applies
     void respondWithError(int status, String result, String message);
 
     default void succeed() {
@@ -42,7 +43,7 @@ interface DtmExchange {
         respondWithError(400, "", String.valueOf(invalid.getMessage()));
     }
 
-    /// Answers with what became of a change; `onDone` goes on if it happened.
+    /// Calls `onDone` if the change was applied, and otherwise responds with an error.
     default void onOutcome(TransactionOutcome outcome, Consumer<TransactionOutcome.Done> onDone) {
         switch (outcome) {
             case TransactionOutcome.Done applied -> onDone.accept(applied);

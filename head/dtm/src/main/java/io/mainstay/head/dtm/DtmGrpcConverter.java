@@ -9,16 +9,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Between the messages of dtm's gRPC service and the JSON of its HTTP API.
+/// Converts between the messages of dtm's gRPC service and the JSON of its HTTP API.
 final class DtmGrpcConverter {
 
     private DtmGrpcConverter() {}
 
-    /// `DtmHttpExchange`:
+    /// Converts dtm's DtmRequest protobuf message to JSON:
     ///
     /// ```
-    /// 1 gid | 2 type | 3 options | 4 custom data | 5 payloads | 6 question | 7 steps, JSON | 8 extra | 9 reason
-    /// options: 1 waits | 2 time-out | 3 pause | 5 headers | 6 time of a call | 7 tries
+    /// 1 gid | 2 type | 3 options | 4 custom data | 5 payloads | 6 check address | 7 steps (JSON)
+    /// 8 extra | 9 reason
+    /// options: 1 wait | 2 timeout | 3 retry interval | 5 headers | 6 request timeout | 7 retry limit
     /// ```
     static byte[] transaction(ProtobufMessage message) throws InvalidDtmRequestException {
         ProtobufMessage options = message.message(3);
@@ -46,10 +47,11 @@ final class DtmGrpcConverter {
         return bytes(json);
     }
 
-    /// `DtmBranchRequest`:
+    /// Converts a `DtmBranchRequest` to JSON:
     ///
     /// ```
-    /// 1 gid | 2 type | 3 branch | 4 operation | 5 addresses, and status and operation of a workflow's step | 6 payload
+    /// 1 gid | 2 type | 3 branch | 4 operation | 5 data | 6 payload
+    /// data: the addresses, or the status and operation of a workflow step
     /// ```
     static byte[] branch(ProtobufMessage message) throws InvalidDtmRequestException {
         Map<String, Object> json = new LinkedHashMap<>(message.stringMap(5));
@@ -61,7 +63,7 @@ final class DtmGrpcConverter {
         return bytes(json);
     }
 
-    /// `DtmTopicRequest`: 1 topic | 2 address | 3 remark.
+    /// Converts a `DtmTopicRequest` to JSON: 1 topic | 2 address | 3 remark.
     static byte[] topic(ProtobufMessage message) throws InvalidDtmRequestException {
         return bytes(Map.of("topic", message.string(1), "url", message.string(2), "remark", message.string(3)));
     }
@@ -74,12 +76,13 @@ final class DtmGrpcConverter {
         return JsonResponses.toJson(json).getBytes(StandardCharsets.UTF_8);
     }
 
-    /// `DtmGidReply`.
+    /// Encodes a `DtmGidReply`.
     static Buffer gid(Map<String, Object> response) {
         return ProtobufMessage.Writer.message().string(1, text(response, "gid")).buffer();
     }
 
-    /// `DtmProgressesReply`: 1 transaction (1 gid, 2 status, 3 reason, 4 result), 2 steps (1 status, 2 result, 3 branch, 4 operation).
+    /// Encodes a `DtmProgressesReply`: 1 transaction (1 gid, 2 status, 3 reason, 4 result), 2 steps
+    /// (1 status, 2 result, 3 branch, 4 operation).
     static Buffer progress(Map<String, Object> response) {
         Map<?, ?> transaction = (Map<?, ?>) response.getOrDefault("transaction", Map.of());
         ProtobufMessage.Writer reply =

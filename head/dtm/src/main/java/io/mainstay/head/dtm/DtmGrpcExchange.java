@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Who called a method of dtm's gRPC service.
+/// One call to a method of dtm's gRPC service.
 ///
-/// @param encoder the message for an answer
+/// @param encoder encodes the response message
 record DtmGrpcExchange(
         HttpServerRequest request, ClientPrincipal principal, Function<Map<String, Object>, Buffer> encoder)
         implements DtmExchange {
@@ -61,7 +61,7 @@ record DtmGrpcExchange(
                 message);
     }
 
-    /// Answers with a status and no message.
+    /// Responds with a gRPC status and no response message.
     static void sendError(HttpServerRequest request, int code, String message) {
         HttpServerResponse response = request.response();
         if (!response.ended() && !response.closed()) {
@@ -72,7 +72,7 @@ record DtmGrpcExchange(
         }
     }
 
-    /// What is no printable character of ASCII as `%C3%A4`.
+    /// Percent-encodes everything except printable ASCII, as in `%C3%A4`.
     private static String percentEncode(String text) {
         StringBuilder out = new StringBuilder();
         for (byte each : text.getBytes(StandardCharsets.UTF_8)) {

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/// dtm's gRPC service, as a part of the node.
+/// Starts the listener for dtm's gRPC service.
 public final class DtmGrpcHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT =

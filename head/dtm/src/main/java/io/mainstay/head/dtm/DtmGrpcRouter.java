@@ -15,12 +15,13 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.function.Function;
 
-/// From a call of dtm's gRPC service to what is asked: who it is, which method it means, and its message.
+/// Routes a call of dtm's gRPC service to its handler: finds the method, authenticates and
+/// authorizes the client, and decodes the message.
 final class DtmGrpcRouter implements Handler<HttpServerRequest> {
 
     static final String SERVICE = "/dtmgimp.Dtm/";
 
-    /// In front of a message: whether it is compressed, and its length.
+    /// The prefix of a gRPC message: a compression flag and the length.
     private static final int PREFIX_BYTES = 5;
 
     private interface RequestDecoder {

@@ -6,7 +6,7 @@ import io.mainstay.head.web.WebServer;
 
 import java.util.List;
 
-/// dtm's HTTP API below `/api/dtmsvr`.
+/// The running listener for dtm's HTTP API under `/api/dtmsvr`.
 record DtmHead(WebServer server, Endpoint endpoint) implements Head {
 
     @Override

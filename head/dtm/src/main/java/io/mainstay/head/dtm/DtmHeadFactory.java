@@ -21,7 +21,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// dtm's API, and the calls to branches by HTTP, as a part of the node.
+/// Starts the listener for dtm's HTTP API, and registers the callers for HTTP, gRPC and queue
+/// branches.
 public final class DtmHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT =
@@ -44,7 +45,8 @@ public final class DtmHeadFactory implements HeadFactory {
                         "Services on this node's own machine, such as localhost:8080, that may be called as branches when the node is reachable from other machines."));
     }
 
-    /// Branches are called whether this port is listened on or not: transactions go on.
+    /// Registers the branch callers even if the listener is disabled, so that open transactions
+    /// continue.
     @Override
     public void prepare(HeadContext context) {
         Vertx vertx = context.services().get(Vertx.class);

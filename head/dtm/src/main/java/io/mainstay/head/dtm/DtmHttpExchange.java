@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// A call that was found and is allowed. On the connection's event loop only.
+/// A dtm HTTP request that has been routed and authorized. Confined to the connection's event loop.
 record DtmHttpExchange(HttpServerRequest http, ClientPrincipal principal, int maxBytes) implements DtmExchange {
 
     interface BodyCall {
@@ -31,7 +31,7 @@ record DtmHttpExchange(HttpServerRequest http, ClientPrincipal principal, int ma
                 });
     }
 
-    /// Empty if it is absent.
+    /// Returns a query parameter; empty if it is absent.
     String query(String name) throws InvalidDtmRequestException {
         try {
             return http.getParam(name, "");
@@ -51,7 +51,7 @@ record DtmHttpExchange(HttpServerRequest http, ClientPrincipal principal, int ma
                 return number;
             }
         } catch (NumberFormatException notANumber) {
-            // Refused below, like a number out of range.
+            // Rejected below, like a number out of range.
         }
         throw new InvalidDtmRequestException("%s is '%s', allowed: 0 to %d".formatted(name, text, max));
     }
@@ -77,7 +77,7 @@ record DtmHttpExchange(HttpServerRequest http, ClientPrincipal principal, int ma
         result(http, status, result, message);
     }
 
-    /// @param result dtm's word; empty: none fits
+    /// @param result dtm's result keyword; empty if none applies
     static void result(HttpServerRequest http, int status, String result, String message) {
         Map<String, Object> fields = new LinkedHashMap<>();
         if (!result.isEmpty()) {
@@ -85,8 +85,9 @@ record DtmHttpExchange(HttpServerRequest http, ClientPrincipal principal, int ma
         }
         fields.put("message", message);
         if (String.valueOf(http.path()).endsWith(DtmWorkflowHandler.PREPARE_PATH)) {
-            // dtm's Go client looks at the body only: what it can read is a workflow without steps
-            // to it, and it would take all of them again.
+            // dtm's Go client ignores the status. It would parse an error body as a workflow
+            // without steps, and execute all steps again. A string in this field makes its parsing
+            // fail.
             fields.put("transaction", message);
         }
         JsonResponses.send(http, status, fields);

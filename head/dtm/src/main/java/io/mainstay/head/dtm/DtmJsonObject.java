@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A JSON object of a client of dtm: fields that are not known mean nothing, since each version of a client has its own; those that are known must be what they
-/// should be.
+/// Typed access to a JSON object from a dtm client. Unknown fields are ignored, because they vary
+/// between client versions. Known fields are validated.
 record DtmJsonObject(ObjectNode object) {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
-    /// @param label it is, for the sentence
+    /// @param label names the input in error messages
     static DtmJsonObject parse(String label, byte[] json) throws InvalidDtmRequestException {
         try {
             return of(label, MAPPER.readTree(json));
@@ -30,7 +30,7 @@ record DtmJsonObject(ObjectNode object) {
         }
     }
 
-    /// A text that is an object in JSON; an empty one has no fields.
+    /// Parses a string that contains a JSON object. A blank string gives an empty object.
     static DtmJsonObject parse(String label, String json) throws InvalidDtmRequestException {
         return json.isBlank()
                 ? new DtmJsonObject(MAPPER.createObjectNode())
@@ -70,7 +70,7 @@ record DtmJsonObject(ObjectNode object) {
         return MAPPER.writeValueAsBytes(object);
     }
 
-    /// A text or a whole number; `null` if it is neither.
+    /// Returns a string or an integer; `null` if the field is neither.
     @Nullable Object scalar(String name) {
         JsonNode value = field(name);
         if (value == null) {
@@ -85,19 +85,19 @@ record DtmJsonObject(ObjectNode object) {
         return field(name) != null;
     }
 
-    /// Without fields if it is absent.
+    /// Returns a nested object; an empty one if the field is absent.
     DtmJsonObject fields(String name) throws InvalidDtmRequestException {
         JsonNode value = field(name);
         return value == null ? new DtmJsonObject(MAPPER.createObjectNode()) : of(name, value);
     }
 
-    /// A number that may be negative; 0 if it is none.
+    /// Returns an integer that may be negative; 0 if the field is not an integer.
     int code(String name) {
         JsonNode value = field(name);
         return value != null && value.canConvertToInt() ? value.intValue() : 0;
     }
 
-    /// Empty if it is absent.
+    /// Returns an empty string if the field is absent.
     String string(String name) throws InvalidDtmRequestException {
         JsonNode value = field(name);
         if (value == null) {
@@ -109,7 +109,7 @@ record DtmJsonObject(ObjectNode object) {
         return value.stringValue();
     }
 
-    /// 0 if it is absent.
+    /// Returns 0 if the field is absent.
     long number(String name, long max) throws InvalidDtmRequestException {
         JsonNode value = field(name);
         if (value == null) {
@@ -177,7 +177,7 @@ record DtmJsonObject(ObjectNode object) {
         return pairs;
     }
 
-    /// Numbers by a number, as `{"2": [0, 1]}`.
+    /// Reads the predecessors of each step, such as `{"2": [0, 1]}`.
     SortedMap<Integer, List<Integer>> orders(String name, int stepCount) throws InvalidDtmRequestException {
         SortedMap<Integer, List<Integer>> orders = new TreeMap<>();
         JsonNode value = field(name);
@@ -202,7 +202,7 @@ record DtmJsonObject(ObjectNode object) {
                 return index;
             }
         } catch (NumberFormatException notANumber) {
-            // Refused below, like a number out of range.
+            // Rejected below, like a number out of range.
         }
         throw new InvalidDtmRequestException(
                 "%s refers to step %s, but the steps are numbered 0 to %d".formatted(name, text, stepCount - 1));

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
 
-/// dtm's words for what the domain has.
+/// Maps the domain's enums to dtm's names.
 final class DtmNames {
 
     private DtmNames() {}
@@ -25,7 +25,7 @@ final class DtmNames {
         };
     }
 
-    /// `null` if there is none.
+    /// Returns `null` if no mode has this name.
     static @Nullable TransactionMode mode(String name) {
         for (TransactionMode mode : TransactionMode.values()) {
             if (of(mode).equals(name)) {
@@ -57,7 +57,7 @@ final class DtmNames {
         };
     }
 
-    /// Whether a filter of `/all` lets it through; an empty word does.
+    /// Whether the transaction matches the filters of `/all`. An empty filter matches everything.
     static boolean matchesFilter(GlobalTransaction each, String status, String type) {
         return (status.isEmpty() || of(each.status()).equals(status))
                 && (type.isEmpty() || of(each.mode()).equals(type));

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The calls by which people and dtm's own page look at transactions.
+/// The routes that operators and dtm's admin page use to query transactions.
 final class DtmQueryCalls {
 
     private static final int MAX_LIMIT = 1_000;

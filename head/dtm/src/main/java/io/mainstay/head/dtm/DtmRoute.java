@@ -4,22 +4,22 @@ import io.mainstay.access.api.Role;
 import io.mainstay.head.web.HttpRoute;
 import io.vertx.core.http.HttpMethod;
 
-/// One call of dtm's API.
+/// One route of dtm's HTTP API.
 ///
-/// @param path as dtm has it
+/// @param path the same as in dtm
 record DtmRoute(HttpMethod method, String path, Permission permission, Call call) implements HttpRoute {
 
     interface Call {
         void run(DtmHttpExchange request) throws InvalidDtmRequestException;
     }
 
-    /// What a caller must be allowed, and the one table of who is.
+    /// The permission that a route requires, and the only mapping from roles to permissions.
     enum Permission {
         NONE,
         READ,
-        /// To begin and decide transactions.
+        /// Begin, submit and abort transactions.
         USE,
-        /// To interfere with those of others.
+        /// Intervene in the transactions of other clients.
         OPERATE;
 
         boolean isGrantedTo(Role role) {

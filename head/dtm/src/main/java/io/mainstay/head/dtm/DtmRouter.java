@@ -14,9 +14,9 @@ import io.vertx.core.http.HttpServerRequest;
 
 import java.util.List;
 
-/// From a request to its call, in this order: the name it asks for ([HostHeaderCheck]), whether a
-/// page of another site sent it, who it is, which call it means, and whether its sender may do
-/// that.
+/// Routes a dtm HTTP request to its handler. Checks, in this order: the `Host` header
+/// ([HostHeaderCheck]), that no browser sent it cross-origin, the route, authentication and
+/// authorization.
 final class DtmRouter implements Handler<HttpServerRequest> {
 
     private final RouteTable<DtmRoute> routes;
@@ -55,7 +55,7 @@ final class DtmRouter implements Handler<HttpServerRequest> {
                     "Host header rejected: this node listens on loopback only; allowed hosts: "
                             + hosts.describeAllowedHosts());
         } else if (request.headers().contains("Origin")) {
-            // Clients are services; some calls change something by GET.
+            // Reject browsers: clients are services, and some GET routes change state.
             DtmHttpExchange.result(request, 403, "", "Browser requests (with an Origin header) are not allowed on this port");
         } else if (found == null) {
             respondNoRoute(request, parts);

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What clients ask of transactions in each of dtm's protocols; the question is always the JSON of its HTTP API.
+/// Handles transaction requests for all of dtm's protocols. Each request arrives as the JSON of
+/// dtm's HTTP API.
 final class DtmTransactionHandler {
 
-    /// Who waits for the end is answered after so long in any case.
+    /// A client that waits for the result gets a response after this time at the latest.
     private static final Duration MAX_WAIT = Duration.ofSeconds(35);
 
-    /// What is asked.
+    /// The handler of one operation.
     interface Operation {
         void run(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException;
     }
@@ -32,7 +33,7 @@ final class DtmTransactionHandler {
         this.workflows = new DtmWorkflowHandler(transactions);
     }
 
-    /// By the names that they have in all protocols.
+    /// Returns the operations by name. The names are the same in all protocols.
     Map<String, Operation> operations() {
         return Map.of(
                 "newGid", (exchange, _) -> newGid(exchange),

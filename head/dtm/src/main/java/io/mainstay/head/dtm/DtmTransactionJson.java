@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Transactions in the JSON of dtm: fields without a value are absent.
+/// Renders transactions in dtm's JSON format. Empty fields are omitted.
 final class DtmTransactionJson {
 
     private DtmTransactionJson() {}
@@ -49,7 +49,7 @@ final class DtmTransactionJson {
         return fields;
     }
 
-    /// That of the first address that says one.
+    /// Returns the protocol of the first address that specifies one.
     private static BranchProtocol protocol(GlobalTransaction transaction) {
         return Stream.concat(
                         Stream.of(transaction.check()),
@@ -61,7 +61,7 @@ final class DtmTransactionJson {
                 .orElse(BranchProtocol.HTTP);
     }
 
-    /// Two rows for each branch, but one for that of a message or a workflow.
+    /// Returns two rows per branch, or one for a message or a workflow.
     static List<Map<String, Object>> branches(GlobalTransaction transaction) {
         List<Map<String, Object>> rows = new ArrayList<>();
         for (TransactionBranch branch : transaction.branches()) {

@@ -14,9 +14,9 @@ import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// What a client sends about a transaction, in the form of dtm. Times are in seconds there.
+/// A transaction request, parsed from dtm's JSON format. dtm gives times in seconds.
 ///
-/// @param waitsForResult whether the client wants to be answered at the end
+/// @param waitsForResult whether the client wants the response only after the transaction has ended
 record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, boolean waitsForResult) {
 
     private static final long MAX_SECONDS = 365L * 86_400;
@@ -29,8 +29,8 @@ record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, bool
     private static final Predicate<String> HEADER_VALUE =
             Pattern.compile("[\\x20-\\x7E\\t]*").asMatchPredicate();
 
-    /// @param defaults what a transaction has that says nothing else
-    /// @param defaultProtocol how branches are called where nothing else is said
+    /// @param defaults the policy for fields that the request omits
+    /// @param defaultProtocol used for branches if the request specifies no protocol
     static DtmTransactionRequest read(DtmJsonObject fields, TransactionPolicy defaults, String user, BranchProtocol defaultProtocol)
             throws InvalidDtmRequestException {
         String type = fields.string("trans_type");
@@ -63,7 +63,7 @@ record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, bool
             throws InvalidDtmRequestException {
         TransactionPolicy base = mode == TransactionMode.SAGA ? defaults.withoutTimeout() : defaults;
         long retryMs = secondsAsMs(fields, "retry_interval", base.retryMs());
-        // The program of a workflow is called as soon as a branch is called again.
+        // By default a workflow is resumed after one retry interval.
         long timeoutMs = mode == TransactionMode.WORKFLOW ? retryMs : base.timeoutMs();
         return new TransactionPolicy(
                 secondsAsMs(fields, "timeout_to_fail", timeoutMs),
@@ -137,7 +137,7 @@ record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, bool
         return branches;
     }
 
-    /// Texts, or bytes in base64 as gRPC's clients have them.
+    /// Reads the payloads: strings, or base64 bytes from gRPC clients.
     private static List<byte[]> payloads(DtmJsonObject fields) throws InvalidDtmRequestException {
         List<byte[]> payloads = new ArrayList<>();
         for (String text : fields.strings("payloads")) {
@@ -149,7 +149,7 @@ record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, bool
         return payloads;
     }
 
-    /// A branch that registers itself: a flat map of texts.
+    /// Parses a branch registration, which is a flat map of strings.
     static TransactionBranch branch(DtmJsonObject fields, TransactionMode mode, BranchProtocol protocol) throws InvalidDtmRequestException {
         String forward = protocol.toStoredAddress(fields.string(mode == TransactionMode.XA ? "url" : "confirm"));
         byte[] payload =

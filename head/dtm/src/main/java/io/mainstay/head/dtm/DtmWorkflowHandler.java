@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Workflows: programs of clients that take the steps themselves. A program tells the result of each, says how it ended, and hears how far it was when it begins again.
+/// Handles dtm workflows, whose steps the application executes itself. The application reports each
+/// step's result and the final outcome, and receives its progress when it resumes.
 ///
-/// A step is a branch that is called `branch-operation`, as `01-action`. Its result is kept in base64.
+/// A step is stored as a branch with the id `branch-operation`, such as `01-action`. Its result is
+/// stored in base64.
 final class DtmWorkflowHandler {
 
-    /// The end of the path that begins a workflow, or goes on with it.
+    /// The path suffix of the route that starts or resumes a workflow.
     static final String PREPARE_PATH = "/prepareWorkflow";
 
     private static final String SUCCEEDED = "succeed";
@@ -34,7 +36,7 @@ final class DtmWorkflowHandler {
             throw new InvalidDtmRequestException(
                     "query_prepared is missing: a workflow needs an address at which it can be resumed");
         }
-        // It is read when the program is called, too late to tell anybody.
+        // Validate now: when the workflow is resumed, there is no client to report an error to.
         DtmJsonObject.parse("custom_data", draft.note()).string("name");
         transactions.prepare(
                 draft,
@@ -52,7 +54,7 @@ final class DtmWorkflowHandler {
         exchange.respond(response);
     }
 
-    /// A step, as dtm shows it.
+    /// Renders a step in dtm's format.
     static Map<String, Object> row(String gid, TransactionBranch step) {
         int dash = step.id().lastIndexOf('-');
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -64,7 +66,7 @@ final class DtmWorkflowHandler {
         return fields;
     }
 
-    /// @param fields of the question to register a branch
+    /// @param fields the branch registration request
     static TransactionBranch step(DtmJsonObject fields) throws InvalidDtmRequestException {
         String status = fields.string("status");
         boolean failed = status.equals(FAILED);
@@ -83,7 +85,7 @@ final class DtmWorkflowHandler {
                 BranchLeg.to(""));
     }
 
-    /// @param fields of the question to submit a transaction
+    /// @param fields the submit request
     void finish(DtmExchange exchange, DtmJsonObject fields) throws InvalidDtmRequestException {
         Map<String, String> extra = new TreeMap<>(fields.stringMap("req_extra"));
         String status = extra.getOrDefault("status", "");

@@ -16,7 +16,8 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 
-/// A unary call of gRPC: the transaction in the headers, the payload as the message.
+/// Calls a branch with unary gRPC: the transaction context is in the headers, and the payload is
+/// the message.
 ///
 /// ```
 ///  0            1         5
@@ -58,7 +59,7 @@ final class GrpcBranchCodec implements BranchCodec {
 
     @Override
     public Future<CallResult> decodeResponse(HttpClientResponse response) {
-        // The message means nothing; how it went stands behind it.
+        // Discard the response message; the result is in the trailers.
         response.handler(_ -> {});
         return response.end()
                 .map(
@@ -76,8 +77,8 @@ final class GrpcBranchCodec implements BranchCodec {
                         });
     }
 
-    /// @param status of gRPC, `null` if there was none
-    /// @param message percent-encoded, `null` if there was none
+    /// @param status the gRPC status; `null` if absent
+    /// @param message percent-encoded; `null` if absent
     static CallResult toResult(int httpStatus, @Nullable String status, @Nullable String message) {
         if (status == null) {
             return CallResult.unknown("responded with HTTP %d and no gRPC status".formatted(httpStatus));
@@ -92,7 +93,7 @@ final class GrpcBranchCodec implements BranchCodec {
         }
         return switch (code) {
             case OK -> CallResult.SUCCESS;
-            // Old clients of dtm have one code for both.
+            // Old dtm clients use this code for both failure and ongoing.
             case ABORTED ->
                     new CallResult(detail.equals("ONGOING") ? Kind.ONGOING : Kind.FAILURE, problem);
             case FAILED_PRECONDITION -> new CallResult(Kind.ONGOING, problem);

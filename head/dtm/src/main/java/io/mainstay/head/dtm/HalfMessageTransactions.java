@@ -18,7 +18,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Messages that AMQP's clients hold back are transactions of one branch, whose payload is the message: `properties.body`, both in Base64. The id is the gid.
+/// Stores the half messages of AMQP clients as transactions with one branch. The payload is
+/// `properties.body`, both parts in base64. The half message's id is the gid.
 record HalfMessageTransactions(GlobalTransactionCoordinator transactions) implements HalfMessageStore {
 
     private static final String BRANCH = "01";
@@ -57,8 +58,10 @@ record HalfMessageTransactions(GlobalTransactionCoordinator transactions) implem
         return base64.encodeToString(propertyBytes) + "." + base64.encodeToString(message.body());
     }
 
-    /// @return the message of a payload, for that address
-    /// @throws IllegalArgumentException if the payload is none: others than AMQP's clients may have written it
+    /// Decodes a payload into a message for the given address.
+    ///
+    /// @throws IllegalArgumentException if the payload is malformed, which is possible because
+    ///     other clients may have written it
     static ComposedMessage message(QueueAddress address, String payload) {
         int dot = payload.indexOf('.');
         if (dot < 0) {
@@ -96,7 +99,7 @@ record HalfMessageTransactions(GlobalTransactionCoordinator transactions) implem
             transactions.abort(id, "rolled back by the publisher", decided);
             return;
         }
-        // Who submits what is not there would make it anew, without a message.
+        // Submitting an unknown gid would create a new transaction without a message.
         if (transactions.find(id).isEmpty()) {
             done.accept(false);
             return;

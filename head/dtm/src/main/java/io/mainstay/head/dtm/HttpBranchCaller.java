@@ -28,13 +28,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// Calls branches over HTTP, as dtm does: plainly, by JSON-RPC or by gRPC, see [BranchProtocol].
-/// Addresses are `http://`, `https://`, or `lb://service/path` for a service of the registry;
-/// `jsonrpc+` may stand in front of each. Those of gRPC are
+/// Calls branches as dtm does: with plain HTTP, JSON-RPC or gRPC; see [BranchProtocol].
+///
+/// An address begins with `http://`, `https://`, or `lb://service/path` for a service in the
+/// registry, each optionally prefixed with `jsonrpc+`. A gRPC address is
 /// `grpc://host:port/package.Service/Method`.
 final class HttpBranchCaller implements BranchCaller, AutoCloseable {
 
-    /// Calls under way to one address; others wait for their turn, without a limit of time.
+    /// The limit per address. Further calls queue without a timeout.
     private static final int MAX_CONCURRENT_CALLS = 100;
 
     private static final Predicate<String> METHOD =
@@ -42,7 +43,7 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
 
     private static final int CONNECT_MS = 3_000;
 
-    /// Shorter than what servers usually keep an idle connection for.
+    /// Shorter than the usual keep-alive timeout of servers.
     private static final int IDLE_SECONDS = 4;
 
     private final Vertx vertx;
@@ -52,7 +53,7 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
     private final BranchUriCache uriCache = new BranchUriCache();
     private final HttpClientAgent client;
 
-    /// Speaks HTTP/2 without TLS.
+    /// Uses HTTP/2 without TLS.
     private final HttpClientAgent grpc;
 
     HttpBranchCaller(Vertx vertx, OutboundConnectPolicy rule, BranchLoadBalancer balancer, CachingHostResolver resolver) {
@@ -93,7 +94,7 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
         }
     }
 
-    /// Without what says how it is spoken to.
+    /// Returns the URL to request, without the protocol prefix.
     private static String httpAddress(String target) {
         String address = BranchProtocol.toClientAddress(target);
         return BranchProtocol.ofAddress(target) == BranchProtocol.GRPC ? "http://" + address : address;
@@ -178,8 +179,8 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
         exchange.get()
                 .recover(
                         failure ->
-                                // Mostly an idle connection that its server closed at this moment.
-                                // Branches expect that a call comes twice.
+                                // Usually the server has just closed an idle connection. A retry is
+                                // safe, because branches must tolerate duplicate calls.
                                 failure instanceof HttpClosedException
                                         ? exchange.get()
                                         : Future.failedFuture(failure))
@@ -192,7 +193,7 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
         return message == null ? failure.getClass().getSimpleName() : message;
     }
 
-    /// The call's time begins here, when it has a connection.
+    /// Sends the request. The call's timeout starts here, once it has a connection.
     private Future<CallResult> send(
             BranchCall call, BranchCodec codec, Buffer body, HttpClientRequest request) {
         long timer =

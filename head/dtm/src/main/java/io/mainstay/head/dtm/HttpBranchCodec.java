@@ -13,7 +13,8 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
-/// The transaction in the query, the payload as JSON, `GET` if there is none.
+/// Calls a branch with plain HTTP: the transaction context is in the query string, and the payload
+/// is the JSON body. Uses `GET` if there is no payload, except for XA.
 final class HttpBranchCodec implements BranchCodec {
 
     @Override

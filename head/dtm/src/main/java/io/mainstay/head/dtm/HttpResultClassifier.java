@@ -3,8 +3,10 @@ package io.mainstay.head.dtm;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
 
-/// What a branch's HTTP answer means: 409 or the word `FAILURE` in the body is a failure, 425 or `ONGOING` means that it is at work, success is any other status
-/// from 200 to 299 but 202. Everything else is no answer.
+/// Maps a branch's HTTP response to a call result.
+///
+/// Status 425 or `ONGOING` in the body means in progress. Status 409 or `FAILURE` in the body means
+/// failure. Any other 2xx status except 202 means success. Everything else is an unknown result.
 final class HttpResultClassifier {
 
     private static final int ACCEPTED = 202;
@@ -27,7 +29,7 @@ final class HttpResultClassifier {
 
     private static String describe(int status, BranchResponseBody body) {
         String line = body.text().replaceAll("\\s+", " ").strip();
-        // The word may be far behind the part of the body that is shown.
+        // The keyword may come after the part of the body that is shown.
         String keyword =
                 body.hasOngoing() ? " with ONGOING" : body.hasFailure() ? " with FAILURE" : "";
         return "responded with HTTP " + status + keyword + (line.isEmpty() ? "" : ": " + line);

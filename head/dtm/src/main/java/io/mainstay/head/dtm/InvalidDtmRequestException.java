@@ -1,6 +1,6 @@
 package io.mainstay.head.dtm;
 
-/// What a client sent cannot be taken. Its message is the sentence that the client gets.
+/// Signals an invalid client request. The exception's message is returned to the client.
 final class InvalidDtmRequestException extends Exception {
     private static final long serialVersionUID = 1L;
 

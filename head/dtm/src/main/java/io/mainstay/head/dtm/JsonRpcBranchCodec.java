@@ -17,7 +17,8 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// JSON-RPC 2.0: the address names the method, and the transaction stands in the parameters beside the fields of the payload.
+/// Calls a branch with JSON-RPC 2.0. The address names the method, and the parameters hold the
+/// transaction context beside the payload's fields.
 final class JsonRpcBranchCodec implements BranchCodec {
 
     static final int FAILURE = -32901;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// dtm's API by JSON-RPC 2.0: the same questions, as parameters of a method.
+/// dtm's API over JSON-RPC 2.0. A method's parameters are the same JSON as in the HTTP API.
 record JsonRpcCalls(Map<String, DtmTransactionHandler.Operation> methods) {
 
     private static final int PARSE_ERROR = -32700;
@@ -63,7 +63,7 @@ record JsonRpcCalls(Map<String, DtmTransactionHandler.Operation> methods) {
         return Map.of("error", Map.of("code", code, "message", message));
     }
 
-    /// @param id of the question, `null` if it cannot be told
+    /// @param id the request id; `null` if it cannot be determined
     private static void sendResponse(
             DtmHttpExchange request, @Nullable Object id, Map<String, Object> outcome) {
         Map<String, Object> response = new LinkedHashMap<>();

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The calls about topics of messages. dtm keeps them in a table of keys and values, which it shows as such: the category `topics`, and the subscribers as JSON in a text.
+/// The routes for message topics. dtm stores topics in a key-value table and exposes them that way:
+/// the category is `topics`, and the value is the subscribers as a JSON string.
 final class MessageTopicCalls {
 
     private static final String CATEGORY = "topics";
@@ -54,7 +55,7 @@ final class MessageTopicCalls {
         topics.delete(PathSegments.of(path == null ? "" : path).getLast(), responder(request));
     }
 
-    /// What gRPC's clients send, with the fields that [DtmGrpcConverter#topic] names.
+    /// Handles a gRPC request, with the fields that [DtmGrpcConverter#topic] produces.
     void subscribe(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
         DtmJsonObject fields = DtmJsonObject.parse("The request message", json);
         subscribe(exchange, fields.string("topic"), fields.string("url"), fields.string("remark"));
@@ -70,7 +71,8 @@ final class MessageTopicCalls {
                 required("topic", DtmJsonObject.parse("The request message", json).string("topic")), responder(exchange));
     }
 
-    /// Whoever publishes to the topic later need not have the subscriber's rights.
+    /// Checks permissions at subscription, because later publishers to the topic do not need the
+    /// subscriber's permissions.
     private void subscribe(DtmExchange exchange, String topic, String url, String remark)
             throws InvalidDtmRequestException {
         String address = address(url);
@@ -92,7 +94,7 @@ final class MessageTopicCalls {
         return value;
     }
 
-    /// What names no protocol is spoken to by gRPC, whichever way it came here.
+    /// An address without a scheme is called with gRPC, whichever protocol subscribed it.
     private static String address(String url) throws InvalidDtmRequestException {
         return BranchProtocol.GRPC.toStoredAddress(required("url", url));
     }

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The fields of a message of Protocol Buffers by their numbers; those that nobody asks for mean nothing.
+/// The fields of a Protocol Buffers message, by field number. Fields that the caller does not read
+/// are ignored.
 ///
 /// ```
-/// number × 8 + kind | value       kind 0: a number in groups of 7 bits, 2: bytes behind their length, 1 and 5: 8 and 4 bytes
+/// field number × 8 + wire type | value
+/// wire type 0: varint, 1: 8 bytes, 2: length-prefixed bytes, 5: 4 bytes
 /// ```
 final class ProtobufMessage {
 
@@ -28,7 +30,7 @@ final class ProtobufMessage {
 
     private ProtobufMessage() {}
 
-    /// @throws InvalidDtmRequestException if it is no message
+    /// @throws InvalidDtmRequestException if the message is malformed
     static ProtobufMessage read(ByteBuffer in) throws InvalidDtmRequestException {
         ProtobufMessage fields = new ProtobufMessage();
         try {
@@ -70,18 +72,18 @@ final class ProtobufMessage {
         throw new InvalidDtmRequestException("The protobuf message has an invalid varint");
     }
 
-    /// 0 if it is absent.
+    /// Returns 0 if the field is absent.
     long number(int field) {
         return numbers.getOrDefault(field, 0L);
     }
 
-    /// Empty if it is absent.
+    /// Returns an empty string if the field is absent.
     String string(int field) {
         List<ByteBuffer> all = bytes.getOrDefault(field, List.of());
         return all.isEmpty() ? "" : new String(array(all.getLast()), StandardCharsets.UTF_8);
     }
 
-    /// Empty if it is absent.
+    /// Returns an empty message if the field is absent.
     ProtobufMessage message(int field) throws InvalidDtmRequestException {
         List<ByteBuffer> all = bytes.getOrDefault(field, List.of());
         return all.isEmpty() ? new ProtobufMessage() : read(all.getLast().duplicate());
@@ -106,7 +108,7 @@ final class ProtobufMessage {
         return array;
     }
 
-    /// Writes a message. Fields that are empty are left out, which means the same.
+    /// Writes a message. Omits empty fields, because an absent field reads as empty.
     static final class Writer {
         private final Buffer out = Buffer.buffer();
 

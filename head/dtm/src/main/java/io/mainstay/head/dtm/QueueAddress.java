@@ -4,14 +4,17 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
-/// An address of messaging: `queue://exchange/routing-key?vhost=name`, or `queue:///name` for a queue. Parts may be percent-encoded.
+/// A branch address that publishes a message: `queue://exchange/routing-key?vhost=name`, or
+/// `queue:///name` for a queue. Each part may be percent-encoded.
 ///
-/// @param exchange empty: the default one, which leads to the queue that the routing key names
+/// @param exchange empty for the default exchange, which routes to the queue named by the routing
+///     key
 record QueueAddress(String vhost, String exchange, String routingKey) {
 
     static final String SCHEME = "queue";
 
-    /// The payload is a whole message with its properties, see [HalfMessageTransactions].
+    /// The scheme for a payload that is a complete message with properties; see
+    /// [HalfMessageTransactions].
     static final String MESSAGE_SCHEME = "message";
 
     private static final String SCHEME_SEPARATOR = "://";
@@ -21,7 +24,7 @@ record QueueAddress(String vhost, String exchange, String routingKey) {
         return target.startsWith(SCHEME + SCHEME_SEPARATOR) || target.startsWith(MESSAGE_SCHEME + SCHEME_SEPARATOR);
     }
 
-    /// @throws IllegalArgumentException if it is none; its message is a sentence
+    /// @throws IllegalArgumentException with a message for the client, if the address is malformed
     static QueueAddress parse(String target) {
         String rest = target.substring(target.indexOf(SCHEME_SEPARATOR) + SCHEME_SEPARATOR.length());
         int query = rest.indexOf('?');
@@ -40,7 +43,7 @@ record QueueAddress(String vhost, String exchange, String routingKey) {
     }
 
     private static String percentDecode(String text) {
-        // A plus stands for itself: this is no form.
+        // Keep a plus sign literal: this is not form encoding.
         return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
@@ -48,7 +51,7 @@ record QueueAddress(String vhost, String exchange, String routingKey) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /// As [#parse] reads it.
+    /// Returns the address in the format that [#parse] reads.
     String format(String scheme) {
         return scheme
                 + SCHEME_SEPARATOR
@@ -60,7 +63,7 @@ record QueueAddress(String vhost, String exchange, String routingKey) {
                 + percentEncode(vhost);
     }
 
-    /// For people.
+    /// Returns a description for error messages.
     String describe() {
         return exchange.isEmpty()
                 ? "queue '%s' of virtual host '%s'".formatted(routingKey, vhost)

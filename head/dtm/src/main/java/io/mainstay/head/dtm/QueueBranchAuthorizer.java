@@ -10,15 +10,16 @@ import io.mainstay.transactions.api.TransactionBranch;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Whether somebody who begins a transaction may publish where its branches are, by the permissions that AMQP's clients have.
+/// Checks that the user who begins a transaction may publish to its queue branches, using the same
+/// permissions as AMQP clients.
 ///
-/// @param topology the present one
+/// @param topology supplies the current topology
 record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topology) {
 
-    /// RabbitMQ's name of the default exchange where permissions look at it.
+    /// RabbitMQ's name for the default exchange in permission checks.
     private static final String DEFAULT_EXCHANGE = "amq.default";
 
-    /// @throws InvalidDtmRequestException if not
+    /// @throws InvalidDtmRequestException if the user lacks a permission
     void check(ClientPrincipal principal, String checkTarget, List<TransactionBranch> branches) throws InvalidDtmRequestException {
         check(principal, checkTarget);
         for (TransactionBranch branch : branches) {

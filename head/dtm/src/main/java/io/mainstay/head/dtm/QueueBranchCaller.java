@@ -32,10 +32,12 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/// Branches that are messages: they are done when their queues have them. A sender that is asked what became of its local transaction finds the question in its queue, too, and answers as
-/// to any call over queues: to the queue in `reply_to`, with the same `correlation_id`, and `commit` or `rollback` as the body.
+/// Calls a branch by publishing a message. The call succeeds once the queues have confirmed it.
 ///
-/// A message may come twice, with the same message id.
+/// A check call is also published to the sender's queue. The sender replies as in AMQP RPC: to the
+/// `reply_to` queue, with the same `correlation_id`, and with `commit` or `rollback` as the body.
+///
+/// A message may be delivered twice, with the same message id.
 final class QueueBranchCaller implements BranchCaller, AutoCloseable {
 
     private static final int PERSISTENT = 2;
@@ -45,7 +47,7 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
     private final Context loop;
     private final Vertx vertx;
 
-    // On the loop.
+    // Confined to the event loop.
 
     private @Nullable QueueSession session;
     private final Map<String, CheckReplyQueue> replyQueues = new HashMap<>();
@@ -110,7 +112,7 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                 .withText(Property.CONTENT_TYPE, "application/json")
                 .withText(
                         Property.MESSAGE_ID,
-                        // A gid may be longer than what a message id takes.
+                        // Hashed, because a gid may be too long for a message id.
                         UUID.nameUUIDFromBytes(
                                         (call.gid() + " " + id).getBytes(StandardCharsets.UTF_8))
                                 .toString())
@@ -183,7 +185,8 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
         }
     }
 
-    /// No answer in time is silence, and the question comes again.
+    /// Publishes a check request. Without a reply in time the result is unknown, and the check is
+    /// retried.
     private void sendCheck(BranchCall call, Consumer<CallResult> done) {
         String vhost = QueueAddress.parse(call.target()).vhost();
         CheckReplyQueue replyQueue =

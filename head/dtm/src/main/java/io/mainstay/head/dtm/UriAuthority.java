@@ -3,14 +3,15 @@ package io.mainstay.head.dtm;
 import java.net.URI;
 import java.net.URISyntaxException;
 
-/// Host and port of an address. Names with an underscore, which container systems make, are names here; Java's [URI] knows no host in them.
+/// The host, port and user info of a URI. Accepts host names with underscores, which container
+/// platforms generate and Java's [URI] does not parse.
 ///
-/// @param host an IPv6 address in brackets
-/// @param port the scheme's own if the address names none
-/// @param user `name:password`, as it stands in the address; empty: nobody
+/// @param host an IPv6 address is in brackets
+/// @param port the scheme's default if the URI has none
+/// @param user `name:password` from the URI; empty if absent
 record UriAuthority(String host, int port, String user) {
 
-    /// @throws URISyntaxException if there is no host, or no number for its port
+    /// @throws URISyntaxException if the host is missing or the port is invalid
     static UriAuthority of(URI uri) throws URISyntaxException {
         String authority = uri.getRawAuthority() == null ? "" : uri.getRawAuthority();
         int at = authority.lastIndexOf('@');
@@ -32,7 +33,7 @@ record UriAuthority(String host, int port, String user) {
                 return port;
             }
         } catch (NumberFormatException notANumber) {
-            // Refused below, like a number out of range.
+            // Rejected below, like a number out of range.
         }
         throw new URISyntaxException(uri.toString(), "invalid port '" + text + "'");
     }

@@ -1,7 +1,8 @@
-/// dtm's protocols: transactions as clients of dtm begin and decide them, and the calls to their
-/// branches. Start at [DtmHead]; what a client says is in [DtmTransactionRequest], what is done
-/// about it in [DtmTransactionHandler], the ways there in [DtmCalls], [JsonRpcCalls] and
-/// [DtmGrpcRouter], and the calls to branches in [HttpBranchCaller].
+/// Implements dtm's protocols: clients begin, submit and abort transactions here, and this node
+/// calls their branches. Start with [DtmHead].
+///
+/// [DtmCalls], [JsonRpcCalls] and [DtmGrpcRouter] receive requests, [DtmTransactionRequest] parses
+/// them, and [DtmTransactionHandler] executes them. [HttpBranchCaller] calls the branches.
 @NullMarked
 package io.mainstay.head.dtm;
 

@@ -23,7 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The two ends of gRPC over HTTP/2: a branch that is asked, and a client that is answered.
+/// Tests both ends of gRPC over HTTP/2: calling a branch, and responding to a client.
 class DtmGrpcTest {
 
     private static final BranchCall CALL =

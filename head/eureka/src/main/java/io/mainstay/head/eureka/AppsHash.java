@@ -5,8 +5,9 @@ import io.mainstay.registry.api.ServiceInstanceStatus;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Eureka's hash of a registry: `STATUS_count_` for each status that occurs, by name. A client counts its own copy after a delta, and fetches
-/// everything if the texts differ.
+/// Computes Eureka's `apps__hashcode`: `STATUS_count_` for each status that occurs, sorted by
+/// status name. After applying a delta, a client computes the hash of its local cache and does a
+/// full fetch if the two differ.
 final class AppsHash {
 
     private AppsHash() {}

@@ -4,8 +4,8 @@ import io.mainstay.access.api.Role;
 import io.mainstay.head.base.ClientPrincipal;
 import io.vertx.core.http.HttpMethod;
 
-/// The one table of who may do what on Eureka's port: roles say who may change what is registered and who may only read it, the
-/// namespaces of a user where.
+/// Authorizes requests on the Eureka port. The user's role decides between read and write access,
+/// and the user's namespaces decide where it applies.
 final class EurekaAuthorizer {
 
     private EurekaAuthorizer() {}
@@ -18,7 +18,8 @@ final class EurekaAuthorizer {
         };
     }
 
-    /// Whether what the path names is within the namespaces of somebody. Paths that name nothing of a registry are everybody's.
+    /// Returns whether the path is in one of the user's namespaces. Paths that address no registry
+    /// data are open to all users.
     static boolean canAccessNamespace(ClientPrincipal principal, EurekaPath path) {
         return switch (path.resource()) {
             case HOME, NONE -> true;
@@ -37,7 +38,7 @@ final class EurekaAuthorizer {
         };
     }
 
-    /// The names are those of the caller's own namespaces, and of the one that it asked for.
+    /// The message reveals only the caller's own namespaces and the requested one.
     static String namespaceDeniedMessage(ClientPrincipal principal, EurekaPath path) {
         return "User '%s' is not authorized for namespace '%s' (allowed: %s). Select the namespace in the service URL: http://host:8761/ns/{namespace}/eureka/".formatted(principal.displayName(), path.namespace(), String.join(", ", principal.namespaces()));
     }

@@ -6,12 +6,13 @@ import io.mainstay.registry.api.RegistryView;
 
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The caches of all namespaces. Those of `default` stay; another namespace has some from its first read, while there is something
-/// in it, until nobody has read it for a minute. Thread-safe.
+/// Manages the response caches of all namespaces. The caches of `default` are permanent. Another
+/// namespace gets caches on the first read that finds it non-empty, and loses them after one minute
+/// without reads. Thread-safe.
 final class EurekaCacheManager {
 
-    /// Namespaces besides `default` with caches: twice as many as the registry has by default at one time. Who comes after that is
-    /// answered from caches that are thrown away, which costs time and no memory.
+    /// Max cached namespaces besides `default`: twice the registry's default namespace limit.
+    /// Further namespaces are served from throwaway caches, which costs time but no memory.
     static final int MAX_NAMESPACES = 512;
 
     private final Clock clock;
@@ -23,7 +24,7 @@ final class EurekaCacheManager {
         this.defaultCaches = new NamespaceResponseCaches(clock);
     }
 
-    /// The cache for a document that is built from `view`.
+    /// Returns the cache for documents built from `view`.
     EurekaResponseCache of(RegistryView view, EurekaFormat format) {
         String namespace = view.namespace();
         if (namespace.equals(InstanceKey.DEFAULT_NAMESPACE)) {
@@ -31,7 +32,7 @@ final class EurekaCacheManager {
         }
         NamespaceResponseCaches caches = otherCaches.get(namespace);
         if (caches == null) {
-            // A name that somebody asks for is no reason to remember it.
+            // Do not cache an empty namespace: clients can request arbitrary names.
             boolean empty = view.services().isEmpty() && view.recent().isEmpty();
             caches =
                     empty || otherCaches.size() >= MAX_NAMESPACES
@@ -41,15 +42,16 @@ final class EurekaCacheManager {
         return caches.of(format);
     }
 
-    /// How many namespaces besides `default` have caches.
+    /// Returns the number of cached namespaces besides `default`.
     int size() {
         return otherCaches.size();
     }
 
-    /// Called now and then.
+    /// Evicts idle caches; called periodically.
     void evictIdle() {
         defaultCaches.evictIdle();
-        // Who has just looked one up goes on with it, and the next read makes another.
+        // A reader that has just obtained a removed cache can still use it; the next read creates a
+        // new one.
         otherCaches.values().removeIf(NamespaceResponseCaches::evictIdle);
     }
 }

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// From a request to its call: credentials, path, method. A refusal is a sentence of plain text, never HTML: clients try to parse it.
+/// Authenticates a Eureka request and routes it by path and method. Error bodies are plain text,
+/// never HTML, because clients try to parse them.
 final class EurekaCalls implements Handler<HttpServerRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(EurekaCalls.class);
 
@@ -45,7 +46,7 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
         this.writes = writes;
     }
 
-    /// A call with a body, after it has come.
+    /// Handles a request once its body has been read.
     private interface BodyHandler {
         void run(byte[] body) throws InvalidEurekaInputException;
     }
@@ -53,7 +54,8 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
     @Override
     public void handle(HttpServerRequest request) {
         if (request.method() != HttpMethod.GET && request.headers().contains(ORIGIN)) {
-            // Only browsers send it, and a page of any site may send to a port of this machine.
+            // CSRF protection: only browsers send Origin, and a page from any site can reach a
+            // local port.
             EurekaResponses.sendError(request, 403, "Requests from a web page (with an Origin header) cannot change the registry.");
         } else {
             gate.authenticate(request, principal -> onAuthenticated(request, principal));
@@ -199,7 +201,8 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
         }
     }
 
-    /// A node that is bound to every address is asked for by one of them, and no browser gets further with `0.0.0.0`.
+    /// Replaces a wildcard address in the console URL with the requested host, because a browser
+    /// cannot follow a redirect to `0.0.0.0`.
     private String consoleUrl(HttpServerRequest request) {
         HostAndPort requested = request.authority();
         return requested == null
@@ -233,7 +236,7 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
         EurekaResponses.sendError(request, 400, String.valueOf(invalid.getMessage()));
     }
 
-    /// A stranger's text must not forge lines of the log.
+    /// Replaces control characters, so that untrusted input cannot forge log lines.
     private static String sanitizeForLog(String text) {
         return text.replaceAll("\\p{Cntrl}", "?");
     }

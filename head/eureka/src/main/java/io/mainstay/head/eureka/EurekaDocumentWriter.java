@@ -6,10 +6,10 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Puts encoded instances together to the documents that clients fetch.
+/// Assembles encoded instances into the documents that clients fetch.
 final class EurekaDocumentWriter {
 
-    /// @param encoded by [EurekaFormat#encode]
+    /// @param encoded the result of [EurekaFormat#encode]
     record EncodedInstance(byte[] encoded, Kind kind) {}
 
     record EncodedApp(String name, List<EncodedInstance> instances) {}
@@ -48,7 +48,8 @@ final class EurekaDocumentWriter {
         return writer.out.toByteArray();
     }
 
-    /// `{"applications":…}`. Decoders want version and hash before the list, but for the compact form, where Netflix's server puts them last.
+    /// `{"applications":…}`. Decoders expect the version and hash before the list, except in the
+    /// compact format, where Netflix's server writes them last.
     static byte[] applications(EurekaFormat format, long version, String hash, List<EncodedApp> apps) {
         EurekaDocumentWriter writer = new EurekaDocumentWriter(format, estimateBytes(apps));
         if (!format.isJson()) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/// The four ways in which a client may want its answer: JSON or XML, full or compact.
+/// The four response formats that a client can request: JSON or XML, full or compact.
 enum EurekaFormat {
     JSON("application/json", false),
     JSON_COMPACT("application/json", true),
@@ -34,7 +34,7 @@ enum EurekaFormat {
         this.deletedTail = json ? InstanceJsonWriter.tail("DELETED") : InstanceXmlWriter.tail("DELETED");
     }
 
-    /// JSON only if `Accept` says so: that is Eureka's rule, an absent header means XML.
+    /// Selects JSON only if `Accept` requests it. As in Eureka, a missing header means XML.
     static EurekaFormat negotiate(MultiMap headers) {
         boolean json = headerContains(headers.get(HttpHeaders.ACCEPT), "json");
         String compact = headers.get(COMPACT_HEADER);
@@ -70,7 +70,7 @@ enum EurekaFormat {
         };
     }
 
-    /// A text as it stands within the form: a JSON string, or escaped for XML.
+    /// Encodes a string for this format: as a quoted JSON string, or XML-escaped.
     byte[] encodeString(String text) {
         return isJson()
                 ? InstanceJsonWriter.quote(text)

@@ -15,10 +15,11 @@ import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
 import java.util.List;
 
-/// The Eureka protocol on one port: `/eureka` and `/eureka/v2` with the same answers, for the namespace `default`;
-/// `/ns/{namespace}` before them for another one.
+/// Serves the Eureka protocol on one port. `/eureka` and `/eureka/v2` are equivalent and use the
+/// `default` namespace; the prefix `/ns/{namespace}` selects another.
 ///
-/// It keeps no state but encoded bytes that it can make again; what it tells is the registry's view. Stop it before the registry.
+/// Responses come from the registry's view. The only state is a cache of encoded responses, which
+/// can be rebuilt. Stop this head before the registry.
 public final class EurekaHead implements Head {
 
     private static final Duration CACHE_SWEEP_INTERVAL = Duration.ofSeconds(15);
@@ -33,12 +34,12 @@ public final class EurekaHead implements Head {
         this.cacheSweep = cacheSweep;
     }
 
-    /// Listens; returns when clients are served.
+    /// Starts the listener and returns once it accepts clients.
     ///
-    /// @param peers the registry, and the Eureka servers that are told of its changes; they stay
-    ///     the caller's
-    /// @param vertx event loops of the node, from [io.mainstay.head.web.HttpEventLoops]; they stay
-    ///     the caller's
+    /// @param peers provides the registry and replicates its changes to Eureka peers; owned by the
+    ///     caller
+    /// @param vertx the node's event loops, from [io.mainstay.head.web.HttpEventLoops]; owned by
+    ///     the caller
     public static EurekaHead start(
             EurekaHeadConfig config,
             EurekaPeerBridge peers,
@@ -66,7 +67,7 @@ public final class EurekaHead implements Head {
         return List.of(endpoint);
     }
 
-    /// Without a word: clients log what they cannot read instead of the status.
+    /// Sends no body, because clients would log a decoding error instead of the status.
     private static void challenge(HttpServerRequest request, int status, String message) {
         if (status == 401) {
             request.response().putHeader("WWW-Authenticate", HttpAuthGate.challenge("eureka"));
@@ -74,12 +75,12 @@ public final class EurekaHead implements Head {
         HttpResponses.reject(request, status, "");
     }
 
-    /// The port that is listened on.
+    /// Returns the bound port.
     public int port() {
         return server.port();
     }
 
-    /// Takes no more requests. Idempotent; not on an event loop.
+    /// Stops accepting requests. Idempotent; must not be called on an event loop.
     @Override
     public void close() {
         cacheSweep.close();

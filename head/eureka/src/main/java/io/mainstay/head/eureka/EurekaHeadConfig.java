@@ -2,8 +2,9 @@ package io.mainstay.head.eureka;
 
 import io.mainstay.head.web.WebServerConfig;
 
-/// How the Eureka head is set up.
+/// Configuration of the Eureka head.
 ///
-/// @param web where it listens and its limits; a single registration is bounded by [EurekaLimits], too
-/// @param consoleUrl where a browser is sent that opens `/` or `/eureka/`; empty: it gets 404
+/// @param web the listen address and limits; [EurekaLimits] also bounds each registration
+/// @param consoleUrl the redirect target for a browser that opens `/` or `/eureka/`; if empty, the
+///     browser gets 404
 public record EurekaHeadConfig(WebServerConfig web, String consoleUrl) {}

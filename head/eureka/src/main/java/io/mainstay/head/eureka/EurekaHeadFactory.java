@@ -16,7 +16,7 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.List;
 
-/// Eureka's protocol and the bridge to existing Eureka servers, as a part of the node.
+/// Adds the Eureka listener and the bridge to existing Eureka servers to a node.
 public final class EurekaHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT = new HeadPort("eureka", 8761, "Eureka's REST protocol");
@@ -36,7 +36,8 @@ public final class EurekaHeadFactory implements HeadFactory {
                         "Service URLs of Eureka servers to exchange instances with during a migration, such as http://user:password@host:8761/eureka/."));
     }
 
-    /// Changes that come through any head are told to the peers: the registry that is offered from now on does so.
+    /// Replaces the registry service with a replicating wrapper, so that changes made through any
+    /// head reach the peers.
     @Override
     public void prepare(HeadContext context) throws IOException {
         EurekaPeerBridge peers;

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// An instance in Eureka's words: what both writers put out.
+/// Exposes a registry instance as Eureka's fields, for the JSON and XML writers.
 ///
-/// @param instance of the registry
+/// @param instance the instance in the registry
 record EurekaInstanceFields(RegisteredInstance instance) {
 
     private static final String DEFAULT_DATA_CENTER_CLASS =
@@ -33,7 +33,8 @@ record EurekaInstanceFields(RegisteredInstance instance) {
         return instance.override() == null ? "UNKNOWN" : instance.override().name();
     }
 
-    /// The owner's, and an operator's weight where Spring Cloud's weighted load balancer looks for one.
+    /// Returns the owner's metadata. An operator's weight is added as `weight`, which Spring
+    /// Cloud's weighted load balancer reads.
     Map<String, String> metadata() {
         if (!instance.isWeightOverridden()) {
             return instance.metadata();
@@ -57,7 +58,7 @@ record EurekaInstanceFields(RegisteredInstance instance) {
         return attribute("dataCenterInfo.@class", dataCenterClassOf(dataCenterName()));
     }
 
-    /// Clients know three names and fail on any other.
+    /// Clients know only three data center names and fail on any other.
     String dataCenterName() {
         String name = attribute("dataCenterInfo.name", "MyOwn");
         return name.equals("Amazon") || name.equals("Netflix") ? name : "MyOwn";
@@ -89,7 +90,8 @@ record EurekaInstanceFields(RegisteredInstance instance) {
         return Math.max(1, instance.lease().durationMs() / 1_000);
     }
 
-    /// Clients compare it with their own: an instance that never said it gets the time of its registration.
+    /// Clients compare this timestamp with their own. Defaults to the registration time if the
+    /// instance sent none.
     long lastDirtyMs() {
         return instance.ownerStampMs() == 0 ? instance.registeredMs() : instance.ownerStampMs();
     }

@@ -10,7 +10,8 @@ import tools.jackson.core.json.JsonFactory;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads what Eureka clients and servers send as JSON, tolerantly: numbers or texts, null or absent, wrapped in `instance` or not.
+/// Parses JSON from Eureka clients and servers leniently: values may be numbers or strings, null or
+/// absent, and the `instance` wrapper is optional.
 final class EurekaJsonReader {
 
     static final JsonFactory FACTORY =
@@ -42,7 +43,7 @@ final class EurekaJsonReader {
         }
     }
 
-    /// The items of a peer's batch, in its order.
+    /// Parses the items of a peer's replication batch, in order.
     static List<InboundReplicationItem> readBatch(byte[] body) throws InvalidEurekaInputException {
         List<InboundReplicationItem> items = new ArrayList<>();
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), body)) {
@@ -97,7 +98,8 @@ final class EurekaJsonReader {
         return item;
     }
 
-    /// Reads up to the end of the object that has begun. `wrapped`: a member `instance` here is the instance itself.
+    /// Reads to the end of the current object. If `wrapped`, a member named `instance` holds the
+    /// instance itself.
     static void readObject(
             JsonParser parser, InstanceDocument document, String prefix, boolean wrapped)
             throws InvalidEurekaInputException {
@@ -138,7 +140,7 @@ final class EurekaJsonReader {
     }
 
     static InvalidEurekaInputException malformed(JacksonException cause) {
-        // The parser's own sentence speaks of its settings.
+        // Omit the parser's own message, which refers to its internal settings.
         int line = cause.getLocation() == null ? 0 : cause.getLocation().getLineNr();
         return new InvalidEurekaInputException(
                 "The body is not valid JSON (line %d).".formatted(line), cause);

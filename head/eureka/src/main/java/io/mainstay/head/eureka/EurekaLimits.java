@@ -1,8 +1,10 @@
 package io.mainstay.head.eureka;
 
-/// What one request may hold, besides the limits of the listener. The registry has limits of its own on what it keeps.
+/// Size limits of one Eureka request, in addition to the listener's limits. The registry has its
+/// own limits on what it stores.
 ///
-/// A batch of 250 instances, the most that a Eureka server sends, is well below a megabyte with usual metadata.
+/// A Eureka server sends at most 250 instances per batch, which is well below 1 MB with typical
+/// metadata.
 final class EurekaLimits {
 
     static final int MAX_REGISTRATION_BYTES = 1 << 20;
@@ -10,10 +12,10 @@ final class EurekaLimits {
     static final int MAX_BATCH_ITEMS = 1_000;
     static final int MAX_METADATA_KEYS = 1_000;
 
-    /// Objects within objects; Eureka's own documents need four levels.
+    /// Max nesting depth. Eureka's own documents need four levels.
     static final int MAX_DEPTH = 32;
 
-    /// Characters of a service name or an instance id.
+    /// Max characters in a service name or instance id.
     static final int MAX_NAME_LENGTH = 512;
 
     private EurekaLimits() {}

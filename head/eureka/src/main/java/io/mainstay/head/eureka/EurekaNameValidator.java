@@ -1,11 +1,12 @@
 package io.mainstay.head.eureka;
 
-/// What a service name or an instance id may be: anything printable of bounded length, because clients use `:`, `#`, `[`, `?`, `/` and spaces.
+/// Validates service names and instance ids. Any printable string of bounded length is valid,
+/// because clients use `:`, `#`, `[`, `?`, `/` and spaces.
 final class EurekaNameValidator {
 
     private EurekaNameValidator() {}
 
-    /// Returns `name`.
+    /// Returns `name` if it is valid.
     static String validate(String name) throws InvalidEurekaInputException {
         if (name.length() > EurekaLimits.MAX_NAME_LENGTH) {
             throw new InvalidEurekaInputException(

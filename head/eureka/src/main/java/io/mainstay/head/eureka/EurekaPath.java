@@ -8,18 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// What a request's path names. `/eureka` and `/eureka/v2` are the same, and so is a path with one
-/// more `/` at its end. They are the namespace `default`; `/ns/{namespace}` before them says
-/// another one.
+/// A parsed Eureka request path. `/eureka` and `/eureka/v2` are equivalent, and a trailing `/` is
+/// ignored. The namespace is `default` unless the path starts with `/ns/{namespace}`.
 ///
-/// @param namespace the name is good; `default` where the path has none
-/// @param resource which resource
-/// @param app service name in upper case, empty if the resource has none
-/// @param id instance id, virtual address or batch name; empty if the resource has none
+/// @param namespace a valid namespace name; `default` if the path has none
+/// @param resource the kind of resource addressed
+/// @param app the service name in upper case; empty if the resource has none
+/// @param id the instance id, virtual address or batch name; empty if the resource has none
 record EurekaPath(String namespace, Resource resource, String app, String id) {
 
     enum Resource {
-        /// `/`, `/eureka`: a browser.
+        /// `/`, `/eureka`: opened by a browser.
         HOME("/eureka"),
         /// `apps`
         APPS("/eureka/apps"),
@@ -43,7 +42,7 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
         BATCH("/eureka/peerreplication/batch"),
         /// `asg/{name}/status`: accepted and ignored
         ASG("/eureka/asg/{name}/status"),
-        /// Nothing that Eureka has.
+        /// Not a Eureka resource.
         NONE("");
 
         private final String route;
@@ -52,7 +51,7 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
             this.route = route;
         }
 
-        /// As traces call it, for any namespace; empty if it is none.
+        /// Returns the route name used in traces, the same for all namespaces; empty for `NONE`.
         String route() {
             return route;
         }
@@ -66,7 +65,7 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
     private static final EurekaPath REPLICATION =
             new EurekaPath(DEFAULT_NAMESPACE, Resource.BATCH, "", "");
 
-    /// @param path raw, as it stands in the request line, without the query
+    /// @param path the raw path from the request line, without the query
     static EurekaPath parse(String path) throws InvalidEurekaInputException {
         List<String> segments = segments(path);
         if (segments.isEmpty()) {
@@ -91,7 +90,7 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
         return name;
     }
 
-    /// @param from the first segment after `eureka`
+    /// @param from the index of the first segment after `eureka`
     private static EurekaPath parseResource(String namespace, List<String> segments, int from)
             throws InvalidEurekaInputException {
         int first = segments.size() > from && segments.get(from).equals("v2") ? from + 1 : from;
@@ -135,7 +134,7 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
         };
     }
 
-    /// The same object where that is the same path.
+    /// Returns this object if the namespace is unchanged.
     private EurekaPath withNamespace(String other) {
         return other.equals(namespace) ? this : new EurekaPath(other, resource, app, id);
     }
@@ -149,7 +148,8 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
                 EurekaNameValidator.validate(PercentCoding.decodeSegment(id)));
     }
 
-    /// Raw segments; empty ones do not count. Split before decoding, so that an encoded slash stays within its name.
+    /// Splits the path into raw segments, skipping empty ones. Splitting precedes decoding, so that
+    /// an encoded slash stays inside its name.
     private static List<String> segments(String path) throws InvalidEurekaInputException {
         List<String> segments = new ArrayList<>(6);
         int at = 0;

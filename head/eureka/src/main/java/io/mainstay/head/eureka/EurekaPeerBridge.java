@@ -9,13 +9,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The bridge to existing Eureka servers while services move: what is registered at either side is seen at both.
+/// Replicates registrations to and from existing Eureka servers during a migration, so that an
+/// instance registered on either side is visible on both.
 ///
 /// ```
-/// clients, operators → outward registry → PeerOutbox → PeerLink → batches → peer
-/// peer → batches → inward registry (nothing of it goes back)
+/// clients, operators → outbound registry → outbox → replicator → batches → peer
+/// peer → batches → inbound registry (never replicated back)
 /// ```
-/// An instance that came from a peer is a copy: it is never told to another peer, and its lease ends here when the peer's beats for it end.
+/// An instance received from a peer is never forwarded to another peer. Its local lease expires
+/// when the peer stops sending heartbeats for it.
 public final class EurekaPeerBridge implements AutoCloseable {
 
     private static final Duration TICK_INTERVAL = Duration.ofMillis(500);
@@ -31,16 +33,16 @@ public final class EurekaPeerBridge implements AutoCloseable {
         this.inbound = inbound;
     }
 
-    /// No peers: the registry as it is.
+    /// Returns a bridge without peers, which exposes the registry unwrapped.
     public static EurekaPeerBridge none(ServiceRegistry registry) {
         return new EurekaPeerBridge(registry, registry);
     }
 
-    /// Begins to exchange instances; peers that cannot be reached are tried until they can.
+    /// Starts replication. Unreachable peers are retried indefinitely.
     ///
-    /// @param urls service URLs, credentials in them
-    /// @param namespace of the instances that are exchanged
-    /// @throws IllegalArgumentException with a sentence, if a URL cannot be used
+    /// @param urls the peers' service URLs, including credentials
+    /// @param namespace the namespace to replicate
+    /// @throws IllegalArgumentException if a URL is invalid
     public static EurekaPeerBridge start(
             List<String> urls,
             ServiceRegistry registry,
@@ -67,26 +69,27 @@ public final class EurekaPeerBridge implements AutoCloseable {
         return bridge;
     }
 
-    /// The registry for clients and operators of this node: their changes are told to the peers.
+    /// Returns the registry for this node's clients and operators. Their changes are replicated to
+    /// the peers.
     public ServiceRegistry outbound() {
         return outbound;
     }
 
-    /// The registry for what peers send.
+    /// Returns the registry for changes received from peers.
     ServiceRegistry inbound() {
         return inbound;
     }
 
-    /// Whether every peer was reached and compared, and has taken all since.
+    /// Returns whether every peer has been reconciled and has accepted all batches since.
     boolean isInSync() {
         return peers.stream().allMatch(peer -> peer.replicator().isInSync());
     }
 
-    /// Tells nobody anything any more. Idempotent; not on an event loop.
+    /// Stops replication. Idempotent; must not be called on an event loop.
     @Override
     public void close() {
         for (Peer peer : peers) {
-            // First the client: a turn may wait for an answer.
+            // Close the client first, because a tick may be waiting for a response.
             peer.client().close();
             peer.ticker().close();
         }

@@ -21,7 +21,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// HTTP to one peer. A call blocks its thread, which must not be an event loop, until the answer is there, ten seconds at most.
+/// Blocking HTTP client for one Eureka peer. A call waits up to 10 s for the response, so it must
+/// not run on an event loop.
 final class EurekaPeerClient implements AutoCloseable {
 
     static final String REPLICATION_HEADER = "x-netflix-discovery-replication";
@@ -30,7 +31,7 @@ final class EurekaPeerClient implements AutoCloseable {
     private static final int RESPONSE_TIMEOUT_MS = 10_000;
     private static final int IDLE_TIMEOUT_SECONDS = 60;
 
-    /// A full registry of 50,000 instances with usual metadata.
+    /// Enough for a full registry of 50,000 instances with typical metadata.
     private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
     record Response(int status, byte[] body) {}
@@ -61,20 +62,20 @@ final class EurekaPeerClient implements AutoCloseable {
         return call(HttpMethod.POST, path, Buffer.buffer(json));
     }
 
-    /// @throws IOException if there is no whole answer in time
+    /// @throws IOException if no complete response arrives in time
     /// @throws InterruptedException if the client is closed
     private Response call(HttpMethod method, String path, Buffer body)
             throws IOException, InterruptedException {
         try {
             return callOnce(method, path, body);
         } catch (ClosedException staleConnection) {
-            // A peer may close a kept connection just when it is used again. All calls may be
-            // repeated.
+            // The peer may close a keep-alive connection just as it is reused. All calls are safe
+            // to retry.
             return callOnce(method, path, body);
         }
     }
 
-    /// The connection was closed before the answer.
+    /// The connection was closed before the response arrived.
     private static final class ClosedException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -105,8 +106,8 @@ final class EurekaPeerClient implements AutoCloseable {
         if (closed) {
             throw new InterruptedException("closed");
         }
-        // All of it on one event loop: a response must have its handlers before its first byte
-        // comes.
+        // Run everything on one event loop: the response's handlers must be set before its first
+        // byte arrives.
         loop.runOnContext(
                 ignored ->
                         client.request(options)

@@ -14,15 +14,15 @@ import tools.jackson.core.ObjectReadContext;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What is sent to a Eureka server as its peer, and what it answers.
+/// Encodes replication batches for a Eureka peer and parses its responses.
 final class EurekaPeerCodec {
 
-    /// @param entity the registration that the peer holds, if it told one
+    /// @param entity the peer's registration, if the response includes one
     record ItemResult(int status, @Nullable InstanceDocument entity) {}
 
     private EurekaPeerCodec() {}
 
-    /// The body of `POST peerreplication/batch/`.
+    /// Encodes the body of `POST peerreplication/batch/`.
     static byte[] encodeBatch(List<OutboundReplicationItem> items) {
         Buffer json = Buffer.buffer("{\"replicationList\":[");
         for (int i = 0; i < items.size(); i++) {
@@ -50,7 +50,7 @@ final class EurekaPeerCodec {
         }
     }
 
-    /// The answer to a batch, one for each item in order.
+    /// Parses a batch response: one result per item, in order.
     static List<ItemResult> parseResults(byte[] body) throws InvalidEurekaInputException {
         List<ItemResult> results = new ArrayList<>();
         try (JsonParser parser = EurekaJsonReader.FACTORY.createParser(ObjectReadContext.empty(), body)) {
@@ -89,7 +89,7 @@ final class EurekaPeerCodec {
         return new ItemResult(status, entity);
     }
 
-    /// The instances of a full fetch.
+    /// Parses the instances of a full fetch.
     static List<InstanceDocument> parseApplications(byte[] body) throws InvalidEurekaInputException {
         List<InstanceDocument> instances = new ArrayList<>();
         try (JsonParser parser = EurekaJsonReader.FACTORY.createParser(ObjectReadContext.empty(), body)) {
@@ -101,7 +101,8 @@ final class EurekaPeerCodec {
         return instances;
     }
 
-    /// `applications` → `application` → `instance`; each of them a list or, as some servers write it, a single one.
+    /// Descends `applications` → `application` → `instance`. Each level is an array or, as some
+    /// servers write it, a single object.
     private static void collect(JsonParser parser, String parent, List<InstanceDocument> instances)
             throws InvalidEurekaInputException {
         while (parser.nextToken() == JsonToken.PROPERTY_NAME) {

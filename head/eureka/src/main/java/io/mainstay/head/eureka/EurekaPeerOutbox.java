@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/// What one peer is still to be told: one entry for each instance at most, because only the present state is sent. Thread-safe.
+/// Holds the changes pending for one Eureka peer. There is at most one entry per instance, because
+/// only the current state is sent. Thread-safe.
 final class EurekaPeerOutbox {
 
     static final int HEARTBEAT = 1;
@@ -18,11 +19,12 @@ final class EurekaPeerOutbox {
     static final int REGISTER = 4;
     static final int CANCEL = 8;
 
-    /// What is beyond is dropped: beats come again, and a peer that does not know an instance at its next beat gets it whole.
+    /// Further entries are dropped. That is safe: heartbeats repeat, and a peer that gets one for
+    /// an unknown instance is sent the full registration.
     static final int MAX_ENTRIES = 250_000;
 
-    /// @param flags a sum of the constants above; [#CANCEL] stands alone
-    /// @param stampMs of a cancellation the owner's stamp of the registration that it ended
+    /// @param flags a bit set of the constants above; [#CANCEL] is never combined with others
+    /// @param stampMs for a cancellation, the owner's timestamp of the cancelled registration
     record Entry(int flags, long stampMs) {
         boolean has(int mask) {
             return (flags & mask) != 0;
@@ -31,7 +33,7 @@ final class EurekaPeerOutbox {
 
     private final Map<InstanceKey, Entry> entries = new ConcurrentHashMap<>();
 
-    /// Instances that the peer has from us, with their owners' stamps.
+    /// The instances replicated to the peer, with their owners' timestamps.
     private final Map<InstanceKey, Long> replicated = new ConcurrentHashMap<>();
 
     void add(InstanceKey key, int flags, long stampMs) {
@@ -40,7 +42,7 @@ final class EurekaPeerOutbox {
         }
     }
 
-    /// Puts back what could not be sent, below what came meanwhile.
+    /// Requeues an entry that could not be sent. Entries added in the meantime take precedence.
     void requeue(InstanceKey key, Entry entry) {
         entries.merge(key, entry, (newer, older) -> merge(older, newer));
     }
@@ -57,7 +59,7 @@ final class EurekaPeerOutbox {
         return List.copyOf(entries.keySet());
     }
 
-    /// The peer has a registration that is newer than a cancellation that waits here.
+    /// Drops a pending cancellation, because the peer has a newer registration.
     void onPeerRegistered(InstanceKey key) {
         replicated.remove(key);
         dropCancel(key);
@@ -76,7 +78,7 @@ final class EurekaPeerOutbox {
         replicated.put(instance.key(), instance.ownerStampMs());
     }
 
-    /// What the peer has from us and is not here any more, because its lease ended, is to be cancelled there.
+    /// Queues a cancellation for each replicated instance whose local lease has expired.
     void cancelExpired(Predicate<InstanceKey> existsLocally) {
         replicated.forEach(
                 (key, stampMs) -> {
@@ -95,7 +97,7 @@ final class EurekaPeerOutbox {
             return newer;
         }
         if (older.has(CANCEL)) {
-            // A beat or a status of something that is gone means nothing.
+            // Ignore a heartbeat or status change for a cancelled instance.
             return newer.has(REGISTER) ? newer : older;
         }
         return new Entry(older.flags | newer.flags, 0);

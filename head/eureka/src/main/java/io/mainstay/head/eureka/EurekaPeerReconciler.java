@@ -18,16 +18,19 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 
-/// Compares a peer's registry with ours, at the start and whenever the peer was away: what it has and we do not becomes a copy here, what is
-/// registered here and missing or older there goes to its outbox.
+/// Reconciles a Eureka peer's registry with the local one, at startup and after the peer was
+/// unreachable. Instances that only the peer has are imported. Local instances that are missing or
+/// older on the peer are queued in its outbox.
 ///
-/// A full fetch may be half a minute old (a Spring Eureka server caches it). So nothing here is ended because of it: an instance that left the
-/// peer meanwhile gets no beats, and its lease ends. Overrides, which no lease ends, are asked for again, one by one where they differ.
+/// A full fetch can be 30 s stale, because a Spring Eureka server caches it, so it never removes a
+/// local instance. An instance that has left the peer gets no more heartbeats, and its lease
+/// expires. Overrides do not expire, so each one that differs is fetched again individually.
 final class EurekaPeerReconciler {
     private static final Logger LOG = LoggerFactory.getLogger(EurekaPeerReconciler.class);
 
-    /// @param remoteInstances instances of the peer; `imported` of them were new or newer for us
-    /// @param queued of our own instances are missing or older there
+    /// @param remoteInstances the number of instances on the peer; `imported` of them were new or
+    ///     newer than the local ones
+    /// @param queued the number of local instances that are missing or older on the peer
     record Result(int remoteInstances, int imported, int queued) {}
 
     private final ServiceRegistry inbound;
@@ -70,7 +73,7 @@ final class EurekaPeerReconciler {
         return new Result(remoteKeys.size(), imported, queued + enqueueMissing(remoteKeys));
     }
 
-    /// What the peer sent as newer than ours.
+    /// Adopts a registration that the peer reported as newer than the local one.
     void adopt(InstanceDocument document) throws InvalidEurekaInputException {
         InstanceRegistration remote = toRegistration(document);
         RegisteredInstance local = inbound.instance(remote.key()).orElse(null);
@@ -91,13 +94,14 @@ final class EurekaPeerReconciler {
             return remote.ownerStampMs() > local.ownerStampMs();
         }
         EurekaPeerOutbox.Entry pending = outbox.peek(remote.key());
-        // It was cancelled here while the peer was away, unless it began anew there.
+        // Skip an instance that was cancelled locally while the peer was unreachable, unless it has
+        // re-registered there since.
         return pending == null
                 || !pending.has(EurekaPeerOutbox.CANCEL)
                 || remote.ownerStampMs() > pending.stampMs();
     }
 
-    /// Both have it. Returns whether the peer is to be told of it.
+    /// Reconciles an instance that both sides have. Returns whether it was queued for the peer.
     private boolean reconcileInstance(RegisteredInstance local, InstanceRegistration remote)
             throws IOException, InterruptedException, InvalidEurekaInputException {
         boolean locallyOwned = EurekaRegistrationMapper.isLocallyOwned(local);
@@ -114,8 +118,9 @@ final class EurekaPeerReconciler {
         return older;
     }
 
-    /// An override set here while the peer was away goes there. Else the peer's wins for its own instances, and for ours one that is set
-    /// anywhere: what was drained stays drained.
+    /// Resolves differing overrides. One that was set locally while the peer was unreachable is
+    /// sent to the peer. Otherwise the peer wins for its own instances. For local instances an
+    /// override on either side wins, so a drained instance stays drained.
     private void reconcileOverride(RegisteredInstance local, boolean locallyOwned)
             throws IOException, InterruptedException, InvalidEurekaInputException {
         EurekaPeerOutbox.Entry pending = outbox.peek(local.key());

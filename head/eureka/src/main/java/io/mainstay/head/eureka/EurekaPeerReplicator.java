@@ -13,16 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// The way to one peer: compares registries when the peer comes (back), then sends what its outbox
-/// holds, in batches.
+/// Replicates to one Eureka peer. Reconciles the two registries whenever the peer becomes
+/// reachable, then sends the outbox in batches.
 ///
-/// Everything happens in [#tick()], called on one thread. A peer that fails is tried again after
-/// one second, then after twice as long each time up to five seconds: what registers here is
-/// unknown there until then, and one call in five seconds costs nobody anything.
+/// All work happens in [#tick()], on one thread. A failed peer is retried with exponential backoff
+/// from 1 s to 5 s. The cap is low because the peer misses local registrations until the retry, and
+/// one request every 5 s is cheap.
 final class EurekaPeerReplicator {
     private static final Logger LOG = LoggerFactory.getLogger(EurekaPeerReplicator.class);
 
-    /// Of one batch; each gives two items at most, and a Eureka server sends 250 items.
+    /// Each instance yields at most two items, and a Eureka server sends 250 items per batch.
     private static final int MAX_BATCH_INSTANCES = 125;
 
     private static final long INITIAL_BACKOFF_MS = 1_000;
@@ -56,7 +56,7 @@ final class EurekaPeerReplicator {
         this.nextRetryNanos = platform.clock().nanoTime();
     }
 
-    /// Whether both registries were compared and nothing failed since.
+    /// Returns whether the registries were reconciled and nothing has failed since.
     boolean isInSync() {
         return inSync;
     }

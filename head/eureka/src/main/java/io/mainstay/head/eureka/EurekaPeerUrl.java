@@ -8,13 +8,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Locale;
 
-/// Service URL of an existing Eureka server, as its clients write it: `http://user:password@host:8761/eureka/`.
+/// The service URL of an existing Eureka server, in the format that its clients use:
+/// `http://user:password@host:8761/eureka/`.
 ///
-/// @param path ends with a slash
-/// @param authorization value of the header, `null` without credentials
+/// @param path the base path, ending with a slash
+/// @param authorization the `Authorization` header value; `null` without credentials
 record EurekaPeerUrl(boolean tls, String host, int port, String path, @Nullable String authorization) {
 
-    /// @throws IllegalArgumentException with a sentence that holds no credentials
+    /// @throws IllegalArgumentException if the URL is invalid; the message never contains
+    ///     credentials
     static EurekaPeerUrl parse(String url) {
         URI uri;
         try {
@@ -52,7 +54,7 @@ record EurekaPeerUrl(boolean tls, String host, int port, String path, @Nullable 
         return "Basic " + Base64.getEncoder().encodeToString(bytes);
     }
 
-    /// For logs: without credentials.
+    /// Omits the credentials, so that the URL can be logged.
     @Override
     public String toString() {
         return (tls ? "https://" : "http://") + host + ":" + port + path;

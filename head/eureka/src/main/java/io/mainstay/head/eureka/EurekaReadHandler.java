@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Answers what clients fetch. One service, one instance and the delta come from the present view; the full body of a large registry is up to
-/// half a second old, and its hash with it.
+/// Handles Eureka fetches. A single service, a single instance and the delta come from the current
+/// view. The full fetch of a large registry, including its hash, may be up to 500 ms stale.
 final class EurekaReadHandler {
 
     private final Vertx vertx;
@@ -51,8 +51,8 @@ final class EurekaReadHandler {
         } else if (view.services().size() + view.recent().size() == 0) {
             EurekaResponses.sendDocument(request, format, cache.buildFull(view, now));
         } else {
-            // Megabytes are joined and packed beside the event loop, one at a time: who comes
-            // second finds it done.
+            // Assemble and compress megabytes off the event loop. The tasks run in order, so a
+            // second request finds the body already built.
             vertx.executeBlocking(() -> buildFullBody(cache, view, now, gzip), true)
                     .onSuccess(body -> EurekaResponses.sendDocument(request, format, body))
                     .onFailure(failure -> EurekaResponses.sendError(request, 500, ""));
@@ -90,7 +90,7 @@ final class EurekaReadHandler {
         sendInstance(request, format, registry.instance(key).orElse(null));
     }
 
-    /// By id alone: the first service that has it, by name.
+    /// Finds an instance by id alone, in the first service (by name) that has it.
     void fetchInstanceById(HttpServerRequest request, EurekaFormat format, String namespace, String id) {
         for (String service : registry.view(namespace).services().keySet()) {
             Optional<RegisteredInstance> found = registry.instance(new InstanceKey(namespace, service, id));

@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/// From a client's document to a registration. The checks and their sentences are those of
-/// Netflix's server, in its order.
+/// Converts a client's instance document to a registration. The validations, their order and their
+/// messages match Netflix's server.
 ///
-/// What only Eureka knows goes into the attributes under `eureka.` and its name;
-/// [EurekaInstanceFields] finds it there.
+/// Eureka-specific fields are stored as attributes with the prefix `eureka.`, where
+/// [EurekaInstanceFields] reads them.
 final class EurekaRegistrationMapper {
 
     static final String ATTRIBUTE_PREFIX = "eureka.";
     static final String DATA_CENTER_METADATA = "eureka.dataCenterInfo.metadata.";
 
-    /// Marks an instance that is registered at a peer; it is here as a copy, and the peer is not told of it.
+    /// Marks an instance that was replicated from a peer. It is not replicated back.
     static final String REPLICATED_ATTRIBUTE = "eureka.copy";
 
-    /// Netflix's defaults for a client that names no port.
+    /// Netflix's defaults for a client that sends no port.
     private static final int DEFAULT_PORT = 7001;
 
     private static final int DEFAULT_SECURE_PORT = 7002;
@@ -49,8 +49,8 @@ final class EurekaRegistrationMapper {
 
     private EurekaRegistrationMapper() {}
 
-    /// @param app service name of the path, in upper case
-    /// @param replicated whether a peer sent it rather than its owner
+    /// @param app the service name from the path, in upper case
+    /// @param replicated whether a peer sent the document rather than the instance's owner
     static InstanceRegistration toRegistration(
             InstanceDocument document, String namespace, String app, boolean replicated)
             throws InvalidEurekaInputException {
@@ -89,8 +89,9 @@ final class EurekaRegistrationMapper {
                 number(document, "lastDirtyTimestamp", 0));
     }
 
-    /// Netflix's server leaves the status as it is where an owner whose instance is UP or OUT_OF_SERVICE registers it again as either: that is
-    /// for operators to change, with an override. A copy is taken as the peer has it.
+    /// Keeps the existing status if an instance that is UP or OUT_OF_SERVICE re-registers as
+    /// either, as Netflix's server does. Only an operator's override switches between the two. Not
+    /// applied to registrations replicated from a peer.
     static InstanceRegistration keepExistingStatus(InstanceRegistration r, @Nullable RegisteredInstance existing) {
         if (existing == null
                 || existing.override() != null
@@ -107,7 +108,7 @@ final class EurekaRegistrationMapper {
         return status == ServiceInstanceStatus.UP || status == ServiceInstanceStatus.OUT_OF_SERVICE;
     }
 
-    /// As Eureka reads a status: unknown words mean UNKNOWN.
+    /// Parses a status as Eureka does: an unrecognized value means UNKNOWN.
     static ServiceInstanceStatus parseStatus(@Nullable String value, ServiceInstanceStatus defaultValue) {
         if (value == null || value.isBlank()) {
             return defaultValue;
@@ -120,7 +121,8 @@ final class EurekaRegistrationMapper {
         return ServiceInstanceStatus.UNKNOWN;
     }
 
-    /// Without an id of its own an instance is named by its data centre, then by its host.
+    /// Without an `instanceId`, falls back to the id in the data center metadata, then to the host
+    /// name.
     private static String id(InstanceDocument document, String host) {
         String id = stringOrEmpty(document, "instanceId");
         if (!id.isBlank()) {
@@ -142,7 +144,8 @@ final class EurekaRegistrationMapper {
                 (int) port, enabled == null ? defaultEnabled : Boolean.parseBoolean(enabled));
     }
 
-    /// Nonsense is brought into the range that the registry takes, as Netflix's server takes it, too.
+    /// Clamps invalid values to the registry's range instead of rejecting them, because Netflix's
+    /// server accepts them too.
     private static LeaseTerms lease(InstanceDocument document) throws InvalidEurekaInputException {
         long interval = number(document, "leaseInfo.renewalIntervalInSecs", 0);
         long duration = number(document, "leaseInfo.durationInSecs", 0);
@@ -152,12 +155,12 @@ final class EurekaRegistrationMapper {
         return new LeaseTerms((int) interval * 1_000, (int) duration * 1_000);
     }
 
-    /// Whether this instance was registered here, not at a peer.
+    /// Returns whether the instance registered here rather than at a peer.
     static boolean isLocallyOwned(RegisteredInstance instance) {
         return !instance.attributes().containsKey(REPLICATED_ATTRIBUTE);
     }
 
-    /// No status, or UNKNOWN, is no override.
+    /// A missing status, or UNKNOWN, means no override.
     static @Nullable ServiceInstanceStatus override(InstanceDocument document) {
         ServiceInstanceStatus override = parseStatus(document.value("overriddenStatus"), ServiceInstanceStatus.UNKNOWN);
         return override == ServiceInstanceStatus.UNKNOWN ? null : override;

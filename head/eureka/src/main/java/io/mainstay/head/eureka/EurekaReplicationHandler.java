@@ -20,13 +20,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// `POST peerreplication/batch/`: what an existing Eureka server replicates to its peers. The answer has one status for each item, in order.
+/// Handles one `POST peerreplication/batch/` from an existing Eureka server. The response has one
+/// status per item, in order.
 ///
-/// Items are carried out one after the other, because a batch may register and cancel the same instance. A bad item gets its own 400 and harms
-/// no other. On the connection's event loop.
+/// Items are applied sequentially, because a batch may register and cancel the same instance. An
+/// invalid item gets its own 400 and does not affect the others. Runs on the connection's event
+/// loop.
 final class EurekaReplicationHandler {
 
-    /// What has come of one item. `conflict`: the registration that is newer than the peer's beat, encoded; else empty.
+    /// The result of one item. `conflict` is the encoded local registration if it is newer than the
+    /// peer's heartbeat, and otherwise empty.
     private record ItemResult(int status, byte[] conflict) {}
 
     private static final byte[] NO_ENTITY = new byte[0];
@@ -64,7 +67,8 @@ final class EurekaReplicationHandler {
         new EurekaReplicationHandler(registry, writes, namespace, request, EurekaJsonReader.readBatch(body)).applyFrom(0);
     }
 
-    /// Carries out the items from `first` on. Beats are answered at once; a change continues on this loop when its outcome is there.
+    /// Applies the items from index `first`. Heartbeats complete immediately; after a change,
+    /// processing resumes on this event loop when the outcome arrives.
     private void applyFrom(int first) {
         for (int i = first; i < results.length; i++) {
             int index = i;
@@ -81,7 +85,7 @@ final class EurekaReplicationHandler {
         respond();
     }
 
-    /// `null` if the outcome comes later.
+    /// Returns `null` if the item completes asynchronously.
     private @Nullable ItemResult applyItem(InboundReplicationItem item, int index) throws InvalidEurekaInputException {
         String app = EurekaNameValidator.validate(item.field("appName")).toUpperCase(Locale.ROOT);
         InstanceKey key = new InstanceKey(namespace, app, EurekaNameValidator.validate(item.field("id")));
@@ -118,7 +122,8 @@ final class EurekaReplicationHandler {
         return null;
     }
 
-    /// 404: the peer sends the registration. 409: ours is newer, the peer takes it over.
+    /// On 404 the peer sends the registration. On 409 the local registration is newer, and the peer
+    /// adopts it.
     private ItemResult applyHeartbeat(InstanceKey key, InboundReplicationItem item) {
         long dirtyTimestamp = EurekaWriteHandler.parseTimestamp(item.field("lastDirtyTimestamp"));
         Optional<RegisteredInstance> newer = writes.findNewer(key, dirtyTimestamp);
@@ -134,7 +139,8 @@ final class EurekaReplicationHandler {
         return new ItemResult(409, entity.getBytes());
     }
 
-    /// The peer's registration is newer and follows; its override goes before ours at once, as at Netflix's server.
+    /// The peer's registration is newer and will follow. Its override replaces the local one
+    /// immediately, as on Netflix's server.
     private void adoptOverride(InstanceKey key, long dirtyTimestamp, InboundReplicationItem item) {
         ServiceInstanceStatus remote = EurekaWriteHandler.parseStatus(item.field("overriddenStatus"));
         Optional<RegisteredInstance> local = registry.instance(key);

@@ -6,12 +6,14 @@ import io.vertx.core.buffer.Buffer;
 
 import org.jspecify.annotations.Nullable;
 
-/// A document ready to be sent, packed when the first client asks for it so. It says the same for ever; shared by event loops.
+/// An encoded response body that is gzipped when a client first requests gzip. The content is
+/// immutable, and event loops share it.
 ///
-/// A large one is held in one form only, packed once anybody wants it packed: the full list of a large registry is megabytes.
+/// A large body drops its uncompressed bytes once it is gzipped, because the full fetch of a large
+/// registry takes megabytes.
 final class EurekaResponseBody {
 
-    /// Up to this many bytes both forms are kept, and either is made at once.
+    /// Bodies up to this size keep both encodings, and either can be computed on an event loop.
     static final int SMALL_BYTES = 64 << 10;
 
     private final int size;
@@ -23,17 +25,19 @@ final class EurekaResponseBody {
         this.plain = Buffer.buffer(bytes);
     }
 
-    /// Bytes of the plain form.
+    /// Returns the uncompressed size in bytes.
     int size() {
         return size;
     }
 
-    /// Whether the wanted form can be had without work that an event loop should not do.
+    /// Returns whether the requested encoding is available without work that is too slow for an
+    /// event loop.
     boolean isReady(boolean wantGzip) {
         return size <= SMALL_BYTES || (wantGzip ? gzipped : plain) != null;
     }
 
-    /// Two threads may unpack at once; either result is good.
+    /// Returns the uncompressed bytes. Two threads may decompress concurrently; either result is
+    /// valid.
     Buffer plain() {
         Buffer cached = plain;
         if (cached == null) {
@@ -43,7 +47,7 @@ final class EurekaResponseBody {
         return cached;
     }
 
-    /// Two threads may pack at once; either result is good.
+    /// Returns the gzipped bytes. Two threads may compress concurrently; either result is valid.
     Buffer gzipped() {
         Buffer cached = gzipped;
         if (cached == null) {

@@ -17,15 +17,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What one [EurekaFormat] needs: each instance encoded once for each of its revisions, the last
-/// full body and the last delta.
+/// Caches encoded responses for one namespace and [EurekaFormat]: each instance, encoded once per
+/// revision, plus the last full body and the last delta.
 ///
-/// A body is built from one view alone, so its hash is the one of exactly these instances.
-/// Thread-safe. Two threads may build the same body at the same time; both are right.
+/// Each body is built from a single view, so its hash matches its instances exactly. Thread-safe:
+/// two threads may build the same body concurrently, and both results are valid.
 final class EurekaResponseCache {
 
-    /// A full body of more instances than this is built at most every
-    /// [#FULL_REBUILD_INTERVAL_NANOS] while the registry changes.
+    /// Above this many instances, the full body of a changing registry is rebuilt at most once per
+    /// [#FULL_REBUILD_INTERVAL_NANOS].
     static final int SMALL_REGISTRY_INSTANCES = 200;
 
     private static final long FULL_REBUILD_INTERVAL_NANOS = 500_000_000L;
@@ -43,7 +43,7 @@ final class EurekaResponseCache {
         this.format = format;
     }
 
-    /// The full body if it is fresh enough to be sent; `null`: build it. Never blocks.
+    /// Returns the cached full body, or `null` if it is stale and must be rebuilt. Never blocks.
     @Nullable EurekaResponseBody freshFull(RegistryView view, long nowNanos) {
         CachedBody cached = full;
         if (cached == null) {
@@ -54,7 +54,7 @@ final class EurekaResponseCache {
         return cached.view == view || recent && large ? cached.body : null;
     }
 
-    /// Takes time in proportion to the registry.
+    /// Builds and caches the full body. Takes time proportional to the registry size.
     EurekaResponseBody buildFull(RegistryView view, long nowNanos) {
         List<EncodedApp> apps = new ArrayList<>(view.services().size());
         int instances = 0;
@@ -64,7 +64,7 @@ final class EurekaResponseCache {
         }
         EurekaResponseBody body = buildBody(view, apps);
         CachedBody cached = full;
-        // A slow builder must not put an older view in the place of a newer one.
+        // A slow builder must not replace a newer view with an older one.
         if (cached == null || cached.view.sequence() <= view.sequence()) {
             full = new CachedBody(view, nowNanos, body);
         }
@@ -111,7 +111,7 @@ final class EurekaResponseCache {
         return new EncodedInstance(cached.bytes, kind);
     }
 
-    /// Forgets everything: nobody reads this form.
+    /// Drops all cached data. Called when this format is no longer read.
     void clear() {
         full = null;
         delta = null;

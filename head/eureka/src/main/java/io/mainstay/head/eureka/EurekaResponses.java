@@ -5,18 +5,18 @@ import io.mainstay.registry.api.ChangeOutcome;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 
-/// The one table from outcomes to Eureka's status codes, and the sending of documents.
+/// Maps registry outcomes to Eureka's status codes and sends responses.
 final class EurekaResponses {
 
-    /// Smaller bodies grow when they are packed, or gain nothing.
+    /// Smaller bodies gain nothing from compression, or even grow.
     private static final int MIN_GZIP_BYTES = 256;
 
     private static final CharSequence GZIP = HttpHeaders.createOptimized("gzip");
 
     private EurekaResponses() {}
 
-    /// The status of a change; `successStatus` is what success is called for this call (204 for a
-    /// registration, 200 otherwise).
+    /// Returns the HTTP status for an outcome. `successStatus` is 204 for a registration and 200
+    /// otherwise.
     static int status(ChangeOutcome outcome, int successStatus) {
         return switch (outcome) {
             case ChangeOutcome.Done ignored -> successStatus;
@@ -25,7 +25,7 @@ final class EurekaResponses {
             case ChangeOutcome.Rejected rejected ->
                     switch (rejected.reason()) {
                         case INVALID -> 400;
-                        // Netflix's server keeps the newer registration and calls that success.
+                        // Netflix's server keeps the newer registration and reports success.
                         case STALE -> successStatus;
                         case LIMIT, UNAVAILABLE -> 503;
                     };
@@ -41,8 +41,8 @@ final class EurekaResponses {
         }
     }
 
-    /// Says no, and why to somebody who takes text: Spring's clients ask for JSON and log an error of its form for whatever else comes, many times
-    /// over.
+    /// Sends an error status, with the message only if the client accepts text. Spring's clients
+    /// accept only JSON and repeatedly log a decoding error for any other body.
     static void sendError(HttpServerRequest request, int status, String message) {
         String accept = request.headers().get(HttpHeaders.ACCEPT);
         boolean acceptsText = accept == null || accept.contains("*/*") || accept.contains("text/");

@@ -24,7 +24,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// What clients tell: registrations, beats, cancellations, statuses, metadata. An answer of success means durable.
+/// Handles Eureka writes: registrations, renewals, cancellations, status overrides and metadata
+/// updates. A successful change is durable before the response is sent.
 final class EurekaWriteHandler {
 
     private final EurekaPeerBridge peers;
@@ -35,18 +36,21 @@ final class EurekaWriteHandler {
         this.registry = peers.outbound();
     }
 
-    /// What a peer sends by single calls is not told to peers, as what it sends in batches.
+    /// Selects the registry to write to. Single requests from a peer, like its batches, are not
+    /// replicated back to peers.
     private ServiceRegistry registryFor(HttpServerRequest request, String namespace) {
         return isReplication(request, namespace) ? peers.inbound() : registry;
     }
 
-    /// Peers have to do with `default` only.
+    /// Returns whether a peer sent the request. Replication applies only to the `default`
+    /// namespace.
     private static boolean isReplication(HttpServerRequest request, String namespace) {
         return "true".equalsIgnoreCase(request.headers().get(EurekaPeerClient.REPLICATION_HEADER))
                 && namespace.equals(InstanceKey.DEFAULT_NAMESPACE);
     }
 
-    /// A peer speaks for instances elsewhere.
+    /// The origin is unknown for replication requests, because the instance does not run at the
+    /// peer's address.
     private static ClientOrigin origin(HttpServerRequest request, String namespace) {
         return isReplication(request, namespace)
                 ? ClientOrigin.UNKNOWN
@@ -55,7 +59,7 @@ final class EurekaWriteHandler {
                         SocketAddresses.ip(request.localAddress()));
     }
 
-    /// `POST apps/{app}`. Clients take nothing but 204 for success.
+    /// `POST apps/{app}`. Clients accept only 204 as success.
     void register(HttpServerRequest request, String namespace, String app, byte[] body)
             throws InvalidEurekaInputException {
         InstanceDocument document =
@@ -73,8 +77,8 @@ final class EurekaWriteHandler {
                 .register(registration, origin(request, namespace), respondOnLoop(request, 204));
     }
 
-    /// `PUT apps/{app}/{id}`: a beat. 404 makes the client register again at once; a peer whose registration is older than ours gets 409 and
-    /// ours.
+    /// `PUT apps/{app}/{id}`: renews a lease. A 404 makes the client re-register immediately. A
+    /// peer whose registration is older than the local one gets 409 with the local registration.
     void renew(HttpServerRequest request, InstanceKey key) throws InvalidEurekaInputException {
         long dirtyTimestamp = parseTimestamp(PercentCoding.firstQueryValue(request.query(), "lastDirtyTimestamp"));
         Optional<RegisteredInstance> newer =
@@ -95,13 +99,13 @@ final class EurekaWriteHandler {
         }
     }
 
-    /// The registration that is held if it is newer than the one that a peer's beat tells of.
+    /// Returns the local registration if it is newer than the timestamp in a peer's heartbeat.
     Optional<RegisteredInstance> findNewer(InstanceKey key, long dirtyTimestamp) {
         return registry.instance(key).filter(local -> dirtyTimestamp > 0 && local.ownerStampMs() > dirtyTimestamp);
     }
 
-    /// The status of a beat. As with Netflix's server an instance whose status nobody knows (its override was removed without a word on what it
-    /// is now) must say it again.
+    /// Renews a lease and returns the HTTP status. As on Netflix's server, an instance with status
+    /// UNKNOWN (its override was removed without a new status) gets 404 and must re-register.
     int renew(ServiceRegistry registry, InstanceKey key, long dirtyTimestamp, ClientOrigin origin) {
         if (registry.renew(key, dirtyTimestamp, origin) != RenewOutcome.RENEWED) {
             return 404;
@@ -117,8 +121,8 @@ final class EurekaWriteHandler {
         registryFor(request, key.namespace()).cancel(key, respondOnLoop(request, 200));
     }
 
-    /// `PUT apps/{app}/{id}/status?value=`; Netflix's server answers 500 to a word that it does not know, of an instance that it
-    /// knows.
+    /// `PUT apps/{app}/{id}/status?value=`. Like Netflix's server, responds with 500 if the
+    /// instance exists but the status is invalid.
     void override(HttpServerRequest request, InstanceKey key) throws InvalidEurekaInputException {
         String value = PercentCoding.firstQueryValue(request.query(), "value");
         ServiceInstanceStatus status = parseStatus(value);
@@ -129,7 +133,8 @@ final class EurekaWriteHandler {
         }
     }
 
-    /// `DELETE apps/{app}/{id}/status[?value=]`: without a value the status becomes UNKNOWN, and the client's next beat gets 404.
+    /// `DELETE apps/{app}/{id}/status[?value=]`. Without a value the status becomes UNKNOWN, and
+    /// the client's next renewal gets 404.
     void clearOverride(HttpServerRequest request, InstanceKey key) throws InvalidEurekaInputException {
         String value = PercentCoding.firstQueryValue(request.query(), "value");
         ServiceInstanceStatus status = value == null ? ServiceInstanceStatus.UNKNOWN : parseStatus(value);
@@ -157,7 +162,7 @@ final class EurekaWriteHandler {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException notANumber) {
-            // Clients send "null" where they have no stamp.
+            // Clients send "null" if they have no timestamp.
             return 0;
         }
     }
@@ -171,7 +176,8 @@ final class EurekaWriteHandler {
         return null;
     }
 
-    /// Outcomes come on the registry's threads; answers are written on the connection's loop.
+    /// Outcomes arrive on the registry's threads, but responses must be written on the connection's
+    /// event loop.
     private static Consumer<ChangeOutcome> respondOnLoop(HttpServerRequest request, int successStatus) {
         Context loop = Vertx.currentContext();
         return outcome ->

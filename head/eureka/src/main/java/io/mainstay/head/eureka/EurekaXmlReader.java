@@ -9,7 +9,8 @@ import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
-/// Reads an instance as older clients send it in XML. A document type is refused at sight: no entity is ever expanded.
+/// Parses an instance from the XML that older clients send. Rejects any DTD, so no entity is ever
+/// expanded.
 final class EurekaXmlReader {
 
     private static final XMLInputFactory FACTORY = factory();
@@ -57,7 +58,7 @@ final class EurekaXmlReader {
                     readElement(reader, document, null, 1);
                 }
                 default -> {
-                    // White space, comments and processing instructions around the root.
+                    // Skip whitespace, comments and processing instructions around the root.
                 }
             }
         }
@@ -67,7 +68,7 @@ final class EurekaXmlReader {
         return document;
     }
 
-    /// Reads up to the end of the element that has begun; `path` is `null` for the root.
+    /// Reads to the end of the current element. `path` is `null` for the root.
     private static void readElement(
             XMLStreamReader reader, InstanceDocument document, @Nullable String path, int depth)
             throws XMLStreamException, InvalidEurekaInputException {
@@ -104,7 +105,7 @@ final class EurekaXmlReader {
                     return;
                 }
                 default -> {
-                    // Comments and processing instructions say nothing.
+                    // Skip comments and processing instructions.
                 }
             }
         }

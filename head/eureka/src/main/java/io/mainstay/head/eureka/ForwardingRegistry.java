@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/// Passes every call on; who extends it looks at some.
+/// A [ServiceRegistry] decorator that delegates every call. Subclasses override the calls that they
+/// intercept.
 abstract class ForwardingRegistry implements ServiceRegistry {
 
     final ServiceRegistry registry;

@@ -5,8 +5,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.Map;
 
-/// One item of a peer's batch as it wrote it: `appName`, `id`, `lastDirtyTimestamp`, `overriddenStatus`, `status`, `action`, and for a
-/// registration `instanceInfo`.
+/// One raw item of a replication batch received from a Eureka peer: `appName`, `id`,
+/// `lastDirtyTimestamp`, `overriddenStatus`, `status`, `action` and, for a registration,
+/// `instanceInfo`.
 final class InboundReplicationItem {
 
     private final Map<String, String> fields = new HashMap<>();

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/// Keeps an address of this node registered as an instance of a service.
+/// Keeps one of this node's addresses registered as a service instance.
 final class InstanceAnnouncer implements AddressAnnouncer {
 
     private static final Logger LOG = LoggerFactory.getLogger(InstanceAnnouncer.class);
@@ -29,7 +29,8 @@ final class InstanceAnnouncer implements AddressAnnouncer {
     private final InstanceRegistration registration;
     private volatile boolean isPending;
 
-    /// An instance that an earlier process left is registered again all the same.
+    /// Starts false, so the instance is re-registered even if an earlier process left it in the
+    /// registry.
     private volatile boolean isRegistered;
 
     private volatile boolean hasWarned;

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// One instance as a client wrote it, flat: the readers of JSON and XML put texts under paths,
-/// [EurekaRegistrationMapper] gives them types.
+/// A client's instance document, flattened into string values by path. The JSON and XML readers
+/// fill it, and [EurekaRegistrationMapper] converts the values to their types.
 ///
-/// A path is `hostName`, `leaseInfo.durationInSecs`, `port.$`, `dataCenterInfo.@class`. Unknown
-/// paths are dropped: newer clients may send more.
+/// Example paths: `hostName`, `leaseInfo.durationInSecs`, `port.$`, `dataCenterInfo.@class`.
+/// Unknown paths are ignored, because newer clients may send more fields.
 final class InstanceDocument {
 
     private static final Set<String> KNOWN_PATHS =
@@ -48,7 +48,7 @@ final class InstanceDocument {
     private final TreeMap<String, String> dataCenterMetadata = new TreeMap<>();
     private boolean dataCenter;
 
-    /// Takes a value; of a path that is there twice the last wins.
+    /// Stores a value. If a path occurs twice, the last value wins.
     void put(String path, String value) throws InvalidEurekaInputException {
         if (path.startsWith("metadata.")) {
             putBounded(metadata, path.substring("metadata.".length()), value);
@@ -63,7 +63,7 @@ final class InstanceDocument {
         }
     }
 
-    /// An object begins at `path`: that it is there may matter even if it is empty.
+    /// Records that an object starts at `path`. Its presence can matter even if it is empty.
     void beginObject(String path) {
         dataCenter |= path.equals("dataCenterInfo");
     }
@@ -91,7 +91,8 @@ final class InstanceDocument {
         return dataCenterMetadata;
     }
 
-    /// Netflix's XML and older JSON write `overriddenstatus`; some clients send a port as a bare number.
+    /// Netflix's XML and older JSON write `overriddenstatus`; some clients send a port as a bare
+    /// number.
     private static String canonicalPath(String path) {
         return switch (path) {
             case "overriddenstatus" -> "overriddenStatus";
@@ -106,7 +107,7 @@ final class InstanceDocument {
 
     private static void putBounded(TreeMap<String, String> map, String key, String value)
             throws InvalidEurekaInputException {
-        // XStream names the class of an empty map in this place.
+        // XStream writes the class of an empty map here.
         if (key.equals("@class")) {
             return;
         }

@@ -10,11 +10,11 @@ import tools.jackson.core.json.JsonFactory;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/// An instance as JSON in Netflix's legacy shape and order of fields; time stamps and booleans are
-/// texts there. Not one field may be added: Spring's decoder fails on it.
+/// Encodes an instance as JSON in Netflix's legacy format and field order, with timestamps and
+/// booleans as strings. Never add a field: Spring's decoder fails on unknown ones.
 ///
-/// The bytes end before `actionType`, the one field that differs from answer to answer;
-/// [EurekaFormat] puts it behind them.
+/// The output ends before `actionType`, the only field that differs between responses.
+/// [EurekaFormat] supplies that tail.
 final class InstanceJsonWriter {
 
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -33,13 +33,13 @@ final class InstanceJsonWriter {
                 writeFull(json, new EurekaInstanceFields(instance));
             }
             json.flush();
-            // Before the generator closes the object.
+            // Copy the bytes before the generator closes the object.
             encoded = out.toByteArray();
         }
         return encoded;
     }
 
-    /// A text as a JSON string with its quotes.
+    /// Encodes a JSON string, including its quotes.
     static byte[] quote(String text) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(text.length() + 16);
         try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
@@ -119,7 +119,8 @@ final class InstanceJsonWriter {
         json.writeEndObject();
     }
 
-    /// Beats are soft state and no part of a revision: the last renewal shown is the registration's time, never later than the truth.
+    /// Heartbeats are soft state and not part of a revision, so the last renewal is reported as the
+    /// registration time, which is never later than the real one.
     private static void writeLease(JsonGenerator json, EurekaInstanceFields fields) {
         RegisteredInstance instance = fields.instance();
         json.writeObjectPropertyStart("leaseInfo");

@@ -6,8 +6,8 @@ import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/// An instance as XML in the shape of Netflix's XStream codec, indented as a member of
-/// `applications`. Ends before `actionType`, as [InstanceJsonWriter].
+/// Encodes an instance as XML in the format of Netflix's XStream codec, indented as a member of
+/// `applications`. As with [InstanceJsonWriter], the output ends before `actionType`.
 final class InstanceXmlWriter {
 
     private static final String INDENT = "      ";
@@ -68,7 +68,7 @@ final class InstanceXmlWriter {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    /// `text` with XML's own characters escaped; characters that XML 1.0 has no way to write become U+FFFD.
+    /// Escapes XML's special characters. Characters that XML 1.0 cannot represent become U+FFFD.
     static String escape(String text) {
         StringBuilder escaped = new StringBuilder(text.length() + 16);
         for (int i = 0; i < text.length(); i++) {

@@ -1,6 +1,6 @@
 package io.mainstay.head.eureka;
 
-/// A client's document or address cannot be taken; the message is what the client is told.
+/// Signals an invalid Eureka document or URL. The message is sent to the client.
 final class InvalidEurekaInputException extends Exception {
     private static final long serialVersionUID = 1L;
 

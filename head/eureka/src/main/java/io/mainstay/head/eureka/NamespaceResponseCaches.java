@@ -7,7 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The caches of all forms of one namespace. A form that nobody has read for a minute holds nothing.
+/// Holds one namespace's response caches, one per format. A cache is cleared after one minute
+/// without reads.
 final class NamespaceResponseCaches {
 
     private static final long IDLE_TIMEOUT_NANOS = 60_000_000_000L;
@@ -23,7 +24,7 @@ final class NamespaceResponseCaches {
 
     private final Clock clock;
 
-    /// By the form's ordinal.
+    /// Indexed by the format's ordinal.
     private final List<Slot> slots;
 
     NamespaceResponseCaches(Clock clock) {
@@ -37,7 +38,7 @@ final class NamespaceResponseCaches {
         return slot.cache;
     }
 
-    /// Called now and then. True if nothing is left.
+    /// Clears idle caches; called periodically. Returns true if all are idle.
     boolean evictIdle() {
         long now = clock.nanoTime();
         boolean empty = true;

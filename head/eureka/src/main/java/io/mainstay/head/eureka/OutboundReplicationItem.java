@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// One item of a batch that goes to a peer.
+/// One item of a replication batch sent to a Eureka peer.
 ///
-/// @param instance as it is now; `null` of a cancellation
-/// @param status what it is to become, or what it is
-/// @param entry what the item came from
+/// @param instance the current state; `null` for a cancellation
+/// @param status the status to set, or the current status
+/// @param entry the outbox entry that produced this item
 record OutboundReplicationItem(
         InstanceKey key,
         Action action,
@@ -20,7 +20,7 @@ record OutboundReplicationItem(
         ServiceInstanceStatus status,
         EurekaPeerOutbox.Entry entry) {
 
-    /// The words of the protocol.
+    /// The action names of Eureka's replication protocol.
     enum Action {
         Heartbeat,
         Register,
@@ -29,7 +29,8 @@ record OutboundReplicationItem(
         DeleteStatusOverride
     }
 
-    /// Two at most. The override goes first: the registration after it carries the status that came out of both.
+    /// Returns at most two items for an outbox entry. The override comes first, so that the
+    /// registration after it carries the resulting status.
     static List<OutboundReplicationItem> of(InstanceKey key, @Nullable RegisteredInstance instance, EurekaPeerOutbox.Entry entry) {
         if (entry.has(EurekaPeerOutbox.CANCEL)) {
             return List.of(new OutboundReplicationItem(key, Action.Cancel, null, ServiceInstanceStatus.UNKNOWN, entry));

@@ -9,7 +9,8 @@ import io.mainstay.registry.api.ServiceRegistry;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The registry as peers change it: nothing goes back to them, and what is overtaken is not told any more.
+/// Applies changes received from Eureka peers. It does not replicate them back, and it drops the
+/// outbox entries that they supersede.
 final class PeerInboundRegistry extends ForwardingRegistry {
 
     private final List<EurekaPeerOutbox> outboxes;

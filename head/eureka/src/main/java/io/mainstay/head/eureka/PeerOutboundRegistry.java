@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/// The registry as clients and operators of this node use it: what they change, and their beats, are told to the peers.
+/// The registry used by this node's clients and operators. Queues their successful changes and
+/// renewals for replication to Eureka peers.
 final class PeerOutboundRegistry extends ForwardingRegistry {
 
     private final List<EurekaPeerOutbox> outboxes;

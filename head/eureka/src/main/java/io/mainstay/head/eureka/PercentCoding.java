@@ -7,18 +7,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Undoes percent-encoding in paths and queries (RFC 3986); bytes are UTF-8.
+/// Encodes and decodes percent-encoded UTF-8 in paths and queries (RFC 3986).
+///
+/// [#firstQueryValue] returns `null` for a missing parameter. It compares names without decoding
+/// them, because Eureka's are plain letters.
 final class PercentCoding {
 
     private PercentCoding() {}
 
-    /// One path segment; `+` is itself.
+    /// Decodes one path segment; `+` is literal.
     static String decodeSegment(String raw) throws InvalidEurekaInputException {
         return decode(raw, false);
     }
 
-    /// The first value of `name` in a raw query, or `null`. Names are compared undecoded: Eureka's are plain letters.
-    /// A text as one segment of a path.
+    /// Encodes a string as one path segment.
     static String encodeSegment(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
@@ -40,7 +42,8 @@ final class PercentCoding {
         return null;
     }
 
-    /// All pairs of a raw query; of several values the first wins, as with Eureka.
+    /// Decodes all parameters of a raw query. As in Eureka, the first value of a repeated parameter
+    /// wins.
     static TreeMap<String, String> queryParameters(@Nullable String query) throws InvalidEurekaInputException {
         TreeMap<String, String> pairs = new TreeMap<>();
         if (query == null) {

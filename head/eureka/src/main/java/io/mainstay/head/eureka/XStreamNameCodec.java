@@ -1,7 +1,7 @@
 package io.mainstay.head.eureka;
 
-/// Element names for metadata keys, as Netflix's XStream codec makes them: `$` becomes `_-`, what XML does not allow in a name becomes `_.`
-/// and four hex digits.
+/// Converts between metadata keys and XML element names as Netflix's XStream codec does. `$`
+/// becomes `_-`, and a character that is illegal in an XML name becomes `_.` plus four hex digits.
 final class XStreamNameCodec {
 
     private XStreamNameCodec() {}

@@ -1,10 +1,12 @@
-/// Eureka's REST protocol, as its stock clients speak it: bytes to calls of the registry and back,
-/// nothing else.
+/// Implements Eureka's REST protocol for stock clients: decodes requests into registry calls and
+/// encodes the results.
 ///
-/// Two dialects come in (Netflix's and Spring's), one goes out: the legacy shape, because Spring's
-/// decoder fails on any field that it does not know. All of it runs on the connection's event loop;
-/// only large bodies are assembled on a worker. Start with [EurekaHead]; the way of a request is
-/// [EurekaPath], [EurekaCalls], then [EurekaWriteHandler] or [EurekaReadHandler].
+/// Accepts two dialects, Netflix's and Spring's, but always responds in the legacy format, because
+/// Spring's decoder fails on unknown fields. Everything runs on the connection's event loop; only
+/// large bodies are assembled on a worker thread.
+///
+/// Start with [EurekaHead]. A request is parsed by [EurekaPath], routed by [EurekaCalls], and
+/// handled by [EurekaWriteHandler] or [EurekaReadHandler].
 @NullMarked
 package io.mainstay.head.eureka;
 

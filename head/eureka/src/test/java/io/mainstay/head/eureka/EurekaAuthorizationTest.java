@@ -19,12 +19,12 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.function.Consumer;
 
-/// Who may do what on Eureka's port.
+/// Tests authentication and roles on the Eureka port.
 class EurekaAuthorizationTest {
 
     @TempDir Path directory;
 
-    /// A user for each role, named after it.
+    /// Provides one user per role, named after the role.
     private static final class UserPerRole implements Authenticator {
         @Override
         public boolean isRequired() {

@@ -16,7 +16,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/// A head on a free port of loopback over a [MapRegistry], and a plain HTTP client.
+/// Runs a Eureka head over a [MapRegistry] on a free loopback port, with a plain HTTP client.
 final class EurekaHeadFixture implements AutoCloseable {
 
     static final String CONSOLE = "http://127.0.0.1:8700/";

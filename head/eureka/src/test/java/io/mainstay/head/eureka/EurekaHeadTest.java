@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/// Shapes, codes and dialects, byte for byte as Netflix's server has them.
+/// Checks that response formats, status codes and dialects match Netflix's server byte for byte.
 class EurekaHeadTest {
 
     static final String ORDERS =

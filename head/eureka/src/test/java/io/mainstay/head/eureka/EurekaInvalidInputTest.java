@@ -15,7 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What a stranger may send: each gets the protocol's error, nothing of it is kept, and the next good request is served.
+/// Sends invalid input as an untrusted client might. Each request gets the protocol's error,
+/// nothing is stored, and the next valid request succeeds.
 class EurekaInvalidInputTest {
 
     private static final String VALID = EurekaHeadTest.ORDERS;

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Namespaces by the service URL, and who gets into which.
+/// Tests namespace selection through the service URL, and namespace authorization.
 class EurekaNamespacesTest {
 
     private static final String SHOP =
@@ -185,7 +185,7 @@ class EurekaNamespacesTest {
         assertThat(caches.size()).isZero();
     }
 
-    /// A view in which something has just been.
+    /// Returns a view with a recent change.
     private static RegistryView recentlyUsedView(String namespace) {
         MapRegistry registry = new MapRegistry();
         try {

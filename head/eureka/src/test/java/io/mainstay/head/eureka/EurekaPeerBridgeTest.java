@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 
-/// The bridge against a peer that answers as a test wants; `MigrationBridgeTest` has the real one.
+/// Tests the bridge against a scripted fake peer. `MigrationBridgeTest` uses a real Eureka server.
 class EurekaPeerBridgeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -39,12 +39,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Every call of the three transports that stock clients use, as they are published.
+/// Runs every call of the three unmodified transports that stock Eureka clients use.
 class EurekaStockTransportsTest {
 
     private static final String ID = "h1:orders:8080";
 
-    /// From the tests of Spring Cloud Netflix.
+    /// Taken from the tests of Spring Cloud Netflix.
     private static final String SPECIAL_CHARACTER_ID = "test#1.[3.?]!";
 
     private @TempDir Path directory;
@@ -173,7 +173,8 @@ class EurekaStockTransportsTest {
         }
     }
 
-    /// Spring's transports cut such an id themselves where they fetch one instance; all else works.
+    /// Spring's transports truncate such an id themselves when they fetch one instance; all other
+    /// calls work.
     @ParameterizedTest
     @EnumSource
     void idsWithSpecialCharactersWork(Transport transport) throws Exception {
@@ -214,7 +215,7 @@ class EurekaStockTransportsTest {
             assertThat(plain.register(instance(ID)).getStatusCode()).isEqualTo(204);
             assertThat(plain.getApplications().getEntity().size()).isEqualTo(1);
             assertThat(wrong.register(instance(ID)).getStatusCode()).isEqualTo(401);
-            // Each is told the status, and not that the answer has a form that it cannot read.
+            // Each transport reports the status, not a decoding error.
             assertThat(statusOf(wrong::getApplications)).isEqualTo(401);
             assertThat(statusOf(wrong::getDelta)).isEqualTo(401);
             assertThat(statusOf(() -> wrong.sendHeartBeat("ORDERS", ID, instance(ID), null)))
@@ -224,7 +225,7 @@ class EurekaStockTransportsTest {
         }
     }
 
-    /// Some transports give the status back, others throw it.
+    /// Some transports return the status, others throw it.
     private static int statusOf(Supplier<EurekaHttpResponse<?>> call) {
         try {
             return call.get().getStatusCode();
@@ -235,7 +236,7 @@ class EurekaStockTransportsTest {
         }
     }
 
-    /// Knows one user with one password.
+    /// Accepts one user with one password.
     private static final class OneUser implements Authenticator {
         @Override
         public boolean isRequired() {

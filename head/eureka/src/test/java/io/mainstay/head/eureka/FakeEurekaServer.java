@@ -14,22 +14,22 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-/// A peer that answers as a test wants it to and remembers what it was told.
+/// A fake Eureka peer that returns scripted responses and records the items it receives.
 final class FakeEurekaServer implements AutoCloseable {
 
-    /// What it was told, as `Register i1`.
+    /// The received items, such as `Register i1`.
     final List<String> received = new CopyOnWriteArrayList<>();
 
     final List<Integer> batchSizes = new CopyOnWriteArrayList<>();
     final List<String> credentials = new CopyOnWriteArrayList<>();
 
-    /// Answer to an item: a status, or a status and an entity as `409 {…}`.
+    /// The response to an item: a status, or a status and an entity such as `409 {…}`.
     volatile Function<String, String> itemResponses = item -> "200";
 
     /// Body of a full fetch.
     volatile String applications = "{\"applications\":{\"application\":[]}}";
 
-    /// Status of every answer; 200 unless it is ill.
+    /// The HTTP status of every response; 200 unless a test simulates a failure.
     volatile int status = 200;
 
     private final HttpServer server;
@@ -40,7 +40,7 @@ final class FakeEurekaServer implements AutoCloseable {
         server.start();
     }
 
-    /// Where its clients look.
+    /// Returns the service URL for clients.
     String url() {
         return "http://reader:pass%20word@127.0.0.1:" + server.getAddress().getPort() + "/eureka";
     }

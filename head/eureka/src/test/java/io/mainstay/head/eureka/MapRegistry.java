@@ -27,7 +27,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// A registry in a map, for tests of heads: exact about what changes, without leases, log or protection. Time stands at [#NOW_MS].
+/// An in-memory registry for head tests. It tracks changes exactly, but has no leases, raft log or
+/// eviction protection. The clock is fixed at [#NOW_MS].
 final class MapRegistry implements ServiceRegistry {
 
     static final long NOW_MS = 1_700_000_000_000L;

@@ -1,5 +1,5 @@
-/// The head against its clients. Start with [EurekaHeadTest]; [EurekaStockTransportsTest] lets
-/// Netflix's and Spring's code judge.
+/// Tests the Eureka head through HTTP clients. Start with [EurekaHeadTest];
+/// [EurekaStockTransportsTest] uses Netflix's and Spring's own client code.
 @NullMarked
 package io.mainstay.head.eureka;
 

@@ -3,10 +3,10 @@ package io.mainstay.head.gateway;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A line for each request, if that is turned on. Queries and headers are not in it: they may hold
+/// Logs one line per request, if enabled. Omits the query and the headers, which may contain
 /// secrets.
 ///
-/// @param enabled `gateway.access-log`
+/// @param enabled the value of `gateway.access-log`
 record AccessLog(boolean enabled) {
 
     private static final Logger LOG = LoggerFactory.getLogger("gateway.access");

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 
 import java.util.Arrays;
 
-/// Takes the pieces of a body together, as long as they are not too many bytes.
+/// Collects the chunks of a body into one array, up to a size limit.
 final class BodyAggregator {
 
     private final long maxBytes;
@@ -16,7 +16,7 @@ final class BodyAggregator {
         this.maxBytes = maxBytes;
     }
 
-    /// Copies the piece; the caller still has it.
+    /// Copies the chunk. The caller keeps ownership of it.
     void add(ByteBuf chunk) {
         int added = chunk.readableBytes();
         if (tooLong || length + (long) added > maxBytes) {

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletableFuture;
 
-/// The body of a request for filters that need it as a whole, before any of it goes to a service.
+/// Provides the complete request body to filters that need it before anything is sent to a service.
 ///
-/// @param expected whether there is one, or may be
+/// @param expected whether the request has, or may have, a body
 record BufferedRequestBody(
         RequestBodyBuffer body, GatewayRequest request, ResponseWriter writer, DownstreamClient client, boolean expected)
         implements RequestBodyAccess {
@@ -26,7 +26,7 @@ record BufferedRequestBody(
         CompletableFuture<byte @Nullable []> fullBody = body.aggregate(maxBytes);
         if (!fullBody.isDone()) {
             if (request.fields().remove("expect")) {
-                // The client waits for a word that no service can say yet.
+                // The client waits for `100 Continue`, and no service is connected yet to send it.
                 writer.writeInterim(new ResponseHead(100, new HeaderFields(), 0, true, false));
             }
             client.setAutoRead(true);

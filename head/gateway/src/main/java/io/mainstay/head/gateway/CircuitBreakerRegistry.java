@@ -7,11 +7,11 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The circuit breakers of this node, by name. Thread-safe.
+/// Holds this node's circuit breakers by name. Thread-safe.
 ///
 /// ```
-/// CLOSED ──too many failures──► OPEN ──after a while──► HALF_OPEN ──all trials good──► CLOSED
-///                                 ▲─────too many trials fail─────────┘
+/// CLOSED ──too many failures──► OPEN ──wait elapsed──► HALF_OPEN ──trials succeed──► CLOSED
+///                                 ▲─────too many trials fail────────┘
 /// ```
 final class CircuitBreakerRegistry {
 
@@ -40,7 +40,7 @@ final class CircuitBreakerRegistry {
         HALF_OPEN
     }
 
-    /// The last calls of one name, and what follows from them.
+    /// One named circuit breaker: a sliding window of recent calls and the resulting state.
     static final class CircuitBreaker {
 
         private final CircuitBreakerFilter filter;
@@ -58,7 +58,8 @@ final class CircuitBreakerRegistry {
             this.failed = new BitSet(filter.windowSize());
         }
 
-        /// Whether a call may go on. One that may must be told of by [#recordResult].
+        /// Returns whether a call is permitted. The caller must report the result of a permitted
+        /// call to [#recordResult].
         synchronized boolean tryAcquire() {
             if (state == State.OPEN && openUntilNanos - clock.nanoTime() <= 0) {
                 transitionTo(State.HALF_OPEN);
@@ -90,7 +91,7 @@ final class CircuitBreakerRegistry {
             }
         }
 
-        /// Nobody knows how a call that passed has ended: its client is gone.
+        /// Releases the permit of a call whose result is unknown because its client disconnected.
         synchronized void releasePermit() {
             if (state == State.HALF_OPEN && trials > 0) {
                 trials--;

@@ -17,7 +17,9 @@ import java.util.Base64;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/// The certificate that a client has shown: to this gateway, which has checked it, or to a trusted proxy, which tells it in `Client-Cert` (RFC 9440). Services are told the same way.
+/// Finds the certificate that a client presented. Either this gateway verified it, or a trusted
+/// proxy forwards it in `Client-Cert` (RFC 9440). The gateway forwards it to services in the same
+/// header.
 final class ClientCertificateResolver {
 
     static final String HEADER = "Client-Cert";
@@ -25,7 +27,7 @@ final class ClientCertificateResolver {
 
     private ClientCertificateResolver() {}
 
-    /// That of a connection; `null`: it has none.
+    /// Returns the connection's client certificate, or `null` if it has none.
     static @Nullable X509Certificate fromConnection(ChannelPipeline pipeline) {
         SslHandler tls = pipeline.get(SslHandler.class);
         try {
@@ -39,9 +41,9 @@ final class ClientCertificateResolver {
         }
     }
 
-    /// That of a request.
+    /// Returns the client certificate that applies to a request.
     ///
-    /// @param router who knows trusted proxies
+    /// @param router decides which proxies are trusted
     static @Nullable X509Certificate fromRequest(GatewayRequest request, DownstreamClient client, Router router) {
         String header = request.fields().first(HEADER);
         if (header == null
@@ -60,7 +62,7 @@ final class ClientCertificateResolver {
         }
     }
 
-    /// Tells a service, in the place of what anybody else has told.
+    /// Sets `Client-Cert` for the service, replacing any incoming certificate headers.
     static void writeHeader(HeaderFields fields, @Nullable X509Certificate certificate) {
         fields.remove("client-cert");
         fields.remove("client-cert-chain");

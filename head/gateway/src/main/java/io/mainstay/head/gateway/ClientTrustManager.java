@@ -19,8 +19,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Lets clients in whose certificates an operator's authority has signed, and has not revoked since. A list counts also after the time at which the next one was due: what it names
-/// stays revoked.
+/// Accepts client certificates that an operator's CA has signed and not revoked. A CRL still
+/// applies after its next update was due, so the certificates in it stay revoked.
 final class ClientTrustManager extends X509ExtendedTrustManager {
 
     private final X509ExtendedTrustManager trustedCas;
@@ -31,8 +31,8 @@ final class ClientTrustManager extends X509ExtendedTrustManager {
         this.crls = crls;
     }
 
-    /// @param trustedCas PEM file with their certificates
-    /// @param crls PEM file with their lists; `null`: nothing is revoked
+    /// @param trustedCas PEM file with the CA certificates
+    /// @param crls PEM file with their CRLs, or `null` if nothing is revoked
     static ClientTrustManager of(Path trustedCas, @Nullable Path crls) throws TlsKeyMaterial.InvalidFileException {
         List<X509Certificate> certificates =
                 TlsKeyMaterial.readCertificates(GatewayHeadFactory.CLIENT_CA.key(), trustedCas);

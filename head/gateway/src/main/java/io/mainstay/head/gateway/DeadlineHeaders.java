@@ -7,13 +7,15 @@ import io.mainstay.gateway.route.Route;
 
 import org.jspecify.annotations.Nullable;
 
-/// What travels with a call through many services: how long its caller still waits, and whether it was sent before. So nobody works for somebody who has given up, and
-/// retries of services in a row do not multiply.
+/// Propagates a caller's deadline and attempt number along a chain of services. This stops services
+/// from working for a caller that has timed out, and keeps retries from multiplying along the
+/// chain.
 ///
-/// `X-Time-Left-Ms` counts from the moment at which the request arrives: no clocks are compared. `X-Attempt` is 2 and more for a request that was sent again.
+/// `X-Time-Left-Ms` counts from the arrival of the request, so no clocks are compared. `X-Attempt`
+/// is 2 or more for a retried request.
 final class DeadlineHeaders {
 
-    /// Nobody has said one.
+    /// No deadline.
     static final long NONE = Long.MAX_VALUE;
 
     private static final String TIME_LEFT_HEADER = "x-time-left-ms";
@@ -21,15 +23,15 @@ final class DeadlineHeaders {
 
     private DeadlineHeaders() {}
 
-    /// How long the caller waits, in milliseconds; -1: it did not say.
+    /// Returns the caller's timeout in milliseconds, or -1 if it sent none.
     static long callerTimeoutMs(GatewayRequest request) {
         return parseNumber(request.fields().first(TIME_LEFT_HEADER));
     }
 
-    /// For an answer to begin; [#NONE]: for ever.
+    /// Returns the time left for the response to start, or [#NONE] if there is no limit.
     ///
     /// @param callerTimeoutMs see [#callerTimeoutMs]
-    /// @param elapsedMs since the request came
+    /// @param elapsedMs the time since the request arrived
     static long remainingMs(long callerTimeoutMs, Route route, long elapsedMs) {
         long remaining = callerTimeoutMs < 0 ? NONE : callerTimeoutMs - elapsedMs;
         if (route.totalTimeoutMs() > 0) {
@@ -45,15 +47,16 @@ final class DeadlineHeaders {
         return text != null && text.matches("\\d{1,10}") ? Long.parseLong(text) : -1;
     }
 
-    /// Whether somebody before this gateway has sent the request again, and will do so once more.
+    /// Whether a caller in front of this gateway has already retried the request, and so will retry
+    /// it again.
     static boolean isRetry(GatewayRequest request) {
         return parseNumber(request.fields().first(ATTEMPT_HEADER)) > 1;
     }
 
-    /// Tells the next service.
+    /// Sets the headers for the next service.
     ///
-    /// @param remainingMs as it is now; [#NONE]: nothing is told
-    /// @param attempt how often this gateway has sent the request, from 1 on
+    /// @param remainingMs the time left now, or [#NONE] to send no deadline
+    /// @param attempt how many times this gateway has sent the request, starting at 1
     static void writeHeaders(HeaderFields fields, long remainingMs, int attempt) {
         if (remainingMs != NONE) {
             fields.set("X-Time-Left-Ms", Long.toString(Math.max(1, remainingMs)));

@@ -7,40 +7,42 @@ import org.jspecify.annotations.Nullable;
 
 import java.security.cert.X509Certificate;
 
-/// Who has sent a request and waits for its answer, over whatever protocol. On its event loop only.
+/// A client that has sent a request and waits for the response, over HTTP/1.1 or HTTP/2. Confined
+/// to the client's event loop.
 interface DownstreamClient {
 
-    /// Its address in text.
+    /// Returns the client's IP address.
     String address();
 
-    /// What it called this gateway.
+    /// Returns the host that the client sent the request to.
     String host();
 
-    /// What its connection has shown; `null`: no certificate.
+    /// Returns the certificate presented on the connection, or `null` if there is none.
     @Nullable X509Certificate certificate();
 
     ScheduledFuture<?> schedule(long delayMs, Runnable task);
 
-    /// Whether it takes more without filling the memory.
+    /// Whether more can be written without buffering too much.
     boolean isWritable();
 
-    /// Stops or goes on to read the request.
+    /// Pauses or resumes reading the request.
     void setAutoRead(boolean enabled);
 
-    /// Sends what was written of the answer.
+    /// Flushes the part of the response written so far.
     void flush();
 
-    /// Sends what was written to a service, together with what is read of the request at this moment, if something is.
+    /// Flushes the upstream connection. If a read from the client is in progress, the flush waits
+    /// until that read completes.
     void flushAfterRead(UpstreamChannel connection);
 
-    /// The answer is complete.
+    /// Called when the response is complete.
     ///
     /// @param keepAlive whether another request may follow
     void onResponseComplete(boolean keepAlive);
 
-    /// Breaks off within an answer, so that nobody takes it for a whole one.
+    /// Aborts a partly written response, so that the client cannot mistake it for a complete one.
     void abortResponse();
 
-    /// From now on bytes pass as they are.
+    /// Switches to relaying raw bytes.
     void startTunnel(UpstreamChannel upstream);
 }

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/// What each event loop has, made when its first client comes. Thread-safe.
+/// Holds the resources of each event loop, and creates them when the loop's first client connects.
+/// Thread-safe.
 final class EventLoopResourceRegistry implements Function<EventLoop, EventLoopResources> {
 
     private static final long IDLE_CHECK_INTERVAL_MS = 5_000;
@@ -26,7 +27,7 @@ final class EventLoopResourceRegistry implements Function<EventLoop, EventLoopRe
     private final Class<? extends Channel> channelType =
             Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
 
-    /// @param random gives each loop a seed
+    /// @param random seeds each event loop's generator
     EventLoopResourceRegistry(UpstreamConnectionPool.Context poolContext, RandomGenerator random) {
         this.poolContext = poolContext;
         this.random = random;

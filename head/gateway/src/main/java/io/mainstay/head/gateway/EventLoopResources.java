@@ -5,7 +5,7 @@ import io.mainstay.head.gateway.upstream.UpstreamConnectionPool;
 
 import java.util.random.RandomGenerator;
 
-/// What the connections of one event loop share.
+/// The resources shared by the connections of one event loop.
 ///
-/// @param random its own, since a generator is for one thread
+/// @param random one per event loop, since a generator is not thread-safe
 record EventLoopResources(UpstreamConnectionPool pool, HttpHeadWriter headWriter, RandomGenerator random) {}

@@ -7,9 +7,11 @@ import io.mainstay.gateway.route.Router;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a service is told of the client: `X-Forwarded-For`, `-Proto`, `-Port`, `-Host`, `-Prefix`, and `Forwarded` where an operator names trusted proxies; its certificate in `Client-Cert`.
+/// Writes the headers that describe the client to a service: `X-Forwarded-For`, `-Proto`, `-Port`,
+/// `-Host`, `-Prefix` and `Client-Cert`. Also writes `Forwarded` if the operator has configured
+/// trusted proxies.
 ///
-/// What a client says of itself does not count unless it is a trusted proxy: it is taken away.
+/// Incoming values of these headers are removed unless the client is a trusted proxy.
 final class ForwardedHeaders {
 
     private static final String[] NAMES = {
@@ -23,7 +25,7 @@ final class ForwardedHeaders {
 
     private ForwardedHeaders() {}
 
-    /// @param originalPath path that the client asked for
+    /// @param originalPath the path that the client requested
     static void write(GatewayRequest request, Router router, DownstreamClient from, String originalPath) {
         String client = from.address();
         HeaderFields fields = request.fields();
@@ -82,7 +84,7 @@ final class ForwardedHeaders {
         saved.forEach(fields::add);
     }
 
-    /// What was taken from the beginning of the path.
+    /// Returns the prefix that filters removed from the path.
     private static String strippedPrefix(String originalPath, String path) {
         String before = withoutTrailingSlash(originalPath);
         String after = withoutTrailingSlash(path);

@@ -5,13 +5,14 @@ import io.mainstay.head.gateway.upstream.UpstreamFailure;
 
 import org.jspecify.annotations.Nullable;
 
-/// What the gateway says when it answers for a service: always a cause, never a blank status.
+/// Builds the error responses that the gateway sends in place of a service. Each one states a
+/// cause, never just a status.
 final class GatewayErrors {
 
     private GatewayErrors() {}
 
-    /// @param code for programs
-    /// @param routeId `null`: there is none
+    /// @param code the machine-readable error code
+    /// @param routeId the route, or `null` if there is none
     static DirectResponse of(int status, String code, String message, @Nullable String routeId) {
         return DirectResponse.error(status, code, message, routeId == null ? "" : routeId);
     }
@@ -20,7 +21,7 @@ final class GatewayErrors {
         return of(404, "no-route", "No route matches " + method + " " + path, null);
     }
 
-    /// @param target the service and its instance, as far as one was asked
+    /// @param target the service, with the instance if one was tried
     static DirectResponse of(UpstreamFailure failure, String target, String routeId) {
         return of(
                 failure.cause().status(),

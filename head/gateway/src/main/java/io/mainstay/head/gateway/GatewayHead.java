@@ -32,7 +32,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The gateway's ports. They open with the first route: a node without routes takes no port that another program may need.
+/// Runs the gateway's listeners. They open when the first route exists, so that a node without
+/// routes does not occupy a port that another program may need.
 final class GatewayHead implements Head {
 
     private static final Logger LOG = LoggerFactory.getLogger(GatewayHead.class);
@@ -102,7 +103,8 @@ final class GatewayHead implements Head {
         preconnect();
     }
 
-    /// For routes that want it: the first request then finds a connection.
+    /// Opens connections in advance for the routes that enable it, so that the first request finds
+    /// one.
     private void preconnect() {
         List<Route> routes = gateway.router().routes().stream().filter(Route::connectAhead).toList();
         if (!routes.isEmpty() && !endpoints.isEmpty()) {
@@ -134,7 +136,7 @@ final class GatewayHead implements Head {
                 context.platform().clock());
     }
 
-    /// @throws PortUnavailableException if there are routes and their port is taken
+    /// @throws PortUnavailableException if there are routes and the port is in use
     static GatewayHead start(HeadContext context, int maxClients) throws PortUnavailableException {
         GatewayHead head = new GatewayHead(context, maxClients);
         try {
@@ -178,7 +180,7 @@ final class GatewayHead implements Head {
         endpoints.add(server.listen(port, () -> new Http1ClientConnection(resources, loops)));
     }
 
-    /// So that the first request need not wait for them.
+    /// Prefetches token signing keys, so that the first request does not wait for them.
     private void fetchKeys() {
         gateway.router().routes().stream()
                 .flatMap(route -> route.filters().stream())
@@ -188,7 +190,7 @@ final class GatewayHead implements Head {
                 .forEach(jwks::fetch);
     }
 
-    /// Routes came while the node runs.
+    /// Handles a route change while the node is running.
     private void onRoutesChanged() {
         fetchKeys();
         try {

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/// The gateway, as a part of the node.
+/// Declares the gateway's ports, settings and metrics, and starts [GatewayHead].
 public final class GatewayHeadFactory implements HeadFactory {
 
     static final HeadPort PLAIN =

@@ -8,14 +8,14 @@ import io.mainstay.platform.Clock;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// What all connections of the gateway share.
+/// The resources shared by all gateway connections.
 ///
-/// @param gateway its routes
-/// @param cache answers that routes keep
-/// @param breakers by the names of their circuit breakers
-/// @param mirrorsInFlight requests to [MirrorRequest]s under way
-/// @param requestsInFlight requests of all clients under way
-/// @param poolContext what the connections to services share
+/// @param gateway provides the routes
+/// @param cache the routes' cached responses
+/// @param breakers the circuit breakers, by name
+/// @param mirrorsInFlight the number of [MirrorRequest]s in flight
+/// @param requestsInFlight the number of client requests in flight
+/// @param poolContext the state shared by the upstream connection pools
 record GatewayResources(
         Gateway gateway,
         UpstreamLoadBalancer balancer,

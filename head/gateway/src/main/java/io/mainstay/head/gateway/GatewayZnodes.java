@@ -17,20 +17,20 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 
-/// The znodes in which gateways of a cluster keep what they share.
+/// Helpers for the znodes in which the gateways of a cluster store their shared state.
 final class GatewayZnodes {
 
     static final String ROOT = "/mainstay/gateway";
 
     static final List<AclIdentity> SUPERUSER = List.of(AclIdentity.SUPER);
 
-    /// They are for gateways, not for clients of ZooKeeper: no password has this digest.
+    /// Denies access to ZooKeeper clients: no password has this digest.
     static final List<Acl> GATEWAY_ONLY_ACL =
             List.of(new Acl(Acl.ALL, new AclIdentity("digest", "gateway:none")));
 
     private GatewayZnodes() {}
 
-    /// Of anything that has a name, whatever letters it is made of.
+    /// Returns the path for a name. The name is hashed, so it may contain any characters.
     static String path(String parent, String name) {
         try {
             byte[] digest =
@@ -50,7 +50,7 @@ final class GatewayZnodes {
                 .orElse(null);
     }
 
-    /// Makes a folder and those above; what is there already is no fault.
+    /// Creates a znode and its ancestors. Znodes that already exist are not an error.
     static void createRecursively(Coordination coordination, String parent, Runnable onDone) {
         createUpTo(coordination, parent, parent.indexOf('/', 1), onDone);
     }

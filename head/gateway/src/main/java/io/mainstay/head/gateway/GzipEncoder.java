@@ -9,10 +9,10 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.zip.GZIPOutputStream;
 
-/// Packs one body while it passes. To be closed, since it holds memory outside of the heap.
+/// Compresses one body as it streams. Must be closed, because it holds off-heap memory.
 final class GzipEncoder implements AutoCloseable {
 
-    /// Half the time of the usual level, and nearly as small.
+    /// Takes half the time of the default level and compresses nearly as well.
     private static final int LEVEL = 4;
 
     private static final class FastGzipStream extends GZIPOutputStream {
@@ -22,7 +22,7 @@ final class GzipEncoder implements AutoCloseable {
         }
     }
 
-    /// Where packed bytes go at this moment.
+    /// Directs the compressed bytes to the current output buffer.
     private static final class SwitchableOutput extends OutputStream {
         private OutputStream out = nullOutputStream();
 
@@ -43,7 +43,8 @@ final class GzipEncoder implements AutoCloseable {
     private ByteBuf pending;
     private final FastGzipStream compressor;
 
-    /// @param flushEachChunk whether each piece must be readable as soon as it is here
+    /// @param flushEachChunk whether the client must be able to decompress each chunk as soon as it
+    ///     arrives
     GzipEncoder(ByteBufAllocator allocator, boolean flushEachChunk) {
         this.allocator = allocator;
         this.flushEachChunk = flushEachChunk;
@@ -56,8 +57,8 @@ final class GzipEncoder implements AutoCloseable {
         }
     }
 
-    /// @param chunk released here
-    /// @return the caller's; may be empty
+    /// @param chunk released by this method
+    /// @return the compressed bytes, possibly none; the caller must release them
     ByteBuf compress(ByteBuf chunk) {
         try {
             chunk.readBytes(compressor, chunk.readableBytes());
@@ -79,7 +80,7 @@ final class GzipEncoder implements AutoCloseable {
         return compressed;
     }
 
-    /// What is left, the caller's.
+    /// Returns the remaining compressed bytes. The caller must release them.
     ByteBuf finish() {
         try {
             compressor.finish();

@@ -27,22 +27,23 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// One client over HTTP/1.1. Requests are answered one after the other; those that come early wait as bytes.
+/// Serves one HTTP/1.1 client connection. Requests are handled one at a time; pipelined requests
+/// wait as unparsed bytes.
 final class Http1ClientConnection extends ChannelInboundHandlerAdapter
         implements DownstreamClient, TcpConnection, Http1MessageReader.ReadListener {
 
     private static final long IDLE_TIMEOUT_NANOS = 75_000_000_000L;
 
-    /// For a head to come whole.
+    /// Longest pause while a request head is incomplete.
     private static final long HEAD_TIMEOUT_NANOS = 20_000_000_000L;
 
-    /// For a body to go on.
+    /// Longest pause while a request body is incomplete.
     private static final long BODY_TIMEOUT_NANOS = 60_000_000_000L;
 
-    /// For a client to read why it is turned away.
+    /// Time for a client to read the last response before the connection closes.
     private static final long LINGER_MS = 1_000;
 
-    /// Of a body that nobody wants any more.
+    /// Limit on the request body bytes that are discarded after the exchange has ended.
     private static final long MAX_DISCARDED_BYTES = 1 << 20;
 
     private final GatewayResources resources;
@@ -62,13 +63,13 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     private boolean requestDone = true;
     private boolean reading;
 
-    /// Whether the present request takes more.
+    /// Whether the current request can accept more bytes.
     private boolean readEnabled = true;
 
     private boolean closing;
     private boolean discardingInput;
 
-    /// Whether something of HTTP/1.1 has come.
+    /// Whether any HTTP/1.1 bytes have arrived.
     private boolean http1Detected;
 
     private long discardedBytes;
@@ -101,7 +102,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     public void onShutdown() {
         closing = true;
         if (context().isRemoved()) {
-            // HTTP/2's own goodbye is that of its codec.
+            // The connection was switched to HTTP/2, whose codec does its own graceful shutdown.
             context().channel().close();
         } else if (exchange == null && tunnel == null) {
             context().close();
@@ -131,7 +132,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
         return certificate;
     }
 
-    /// Whether the node stops and takes no further requests.
+    /// Whether the node is shutting down and accepts no further requests.
     boolean isClosing() {
         return closing;
     }
@@ -170,7 +171,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /// Only when nothing is being read: what is, is still among the early.
+    /// Must not be called while parsing, because the buffer being parsed is still in `buffered`.
     private void updateAutoRead() {
         boolean autoRead = readEnabled && buffered.isEmpty();
         if (context().channel().config().isAutoRead() != autoRead) {
@@ -207,7 +208,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /// Reads what has come until a request must be answered first.
+    /// Parses the buffered bytes until a request has to wait for its response.
     private void parseBuffered() {
         reading = true;
         while (!buffered.isEmpty() && !isPaused() && !discardingInput) {
@@ -330,7 +331,8 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     private void reject(BadMessageException e) {
         ProxyExchange current = exchange;
         if (current != null) {
-            // Its body is not what its head said: the service must not see an end.
+            // The body does not match its head, so the service must not see the request as
+            // complete.
             exchange = null;
             current.onClientDisconnected();
         }
@@ -351,7 +353,8 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
         closeGracefully();
     }
 
-    /// Ends the connection so that the client can read what was written last: what it still sends is taken and forgotten for a moment.
+    /// Closes the connection so that the client can still read the last response. Further input is
+    /// read and discarded for a short time.
     private void closeGracefully() {
         discardingInput = true;
         if (requestDone && buffered.isEmpty()) {
@@ -406,7 +409,7 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
         from.close();
     }
 
-    /// Called every few seconds: ends what has stopped.
+    /// Closes the connection if it has timed out. Called every few seconds.
     void checkTimeouts() {
         long idleNanos = resources.clock().nanoTime() - lastActivityNanos;
         boolean timedOut;

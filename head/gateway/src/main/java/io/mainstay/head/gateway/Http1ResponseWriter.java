@@ -10,7 +10,7 @@ import io.mainstay.head.gateway.http1.ResponseHead;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
-/// Writes one answer over HTTP/1.1, framed as its client understands it.
+/// Writes one response over HTTP/1.1, in a framing that the client supports.
 final class Http1ResponseWriter implements ResponseWriter {
 
     private final Http1ClientConnection client;
@@ -60,7 +60,7 @@ final class Http1ResponseWriter implements ResponseWriter {
         started = true;
         status = response.status();
         boolean isHeadRequest = request.method().equals("HEAD");
-        // What follows 101 is no body but whatever both sides say.
+        // A 101 response is followed by tunneled bytes, not by a body.
         bodiless = isHeadRequest || (status != 101 && GatewayResponse.isBodiless(status));
         HeaderFields fields = response.fields();
         HttpHeadWriter out = headWriter.statusLine(status);

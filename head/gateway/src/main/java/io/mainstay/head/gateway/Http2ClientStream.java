@@ -34,13 +34,14 @@ import java.security.cert.X509Certificate;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// One request over HTTP/2. The codec gives each a channel of its own, on the event loop of its connection.
+/// Serves one HTTP/2 request. The codec gives each stream its own channel, on the connection's
+/// event loop.
 final class Http2ClientStream extends ChannelInboundHandlerAdapter implements DownstreamClient {
 
-    /// What every connection of HTTP/2 begins with.
+    /// The start of the HTTP/2 connection preface.
     private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
 
-    /// So many of them are in no method of HTTP/1.1.
+    /// No HTTP/1.1 method starts with this many bytes of the preface.
     private static final int MIN_PREFACE_BYTES = 4;
 
     private static final int MAX_STREAMS = 256;
@@ -57,7 +58,8 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
     private String host = "";
     private boolean reading;
 
-    /// Whether its head has come: what follows are trailers, also if the answer was given before.
+    /// Whether the request headers have arrived. Later headers are trailers, even if the response
+    /// was already sent.
     private boolean headReceived;
 
     private Http2ClientStream(
@@ -73,12 +75,12 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
         this.certificate = certificate;
     }
 
-    /// Whether the first bytes of a connection are those of HTTP/2.
+    /// Whether the first bytes of a connection identify it as HTTP/2.
     static boolean startsWithPreface(ByteBuf in) {
         return in.readableBytes() >= MIN_PREFACE_BYTES && matchesPreface(in);
     }
 
-    /// Whether they may become those.
+    /// Whether the bytes match the preface so far but are too few to decide.
     static boolean isPartialPreface(ByteBuf in) {
         return in.readableBytes() < MIN_PREFACE_BYTES && matchesPreface(in);
     }
@@ -93,7 +95,7 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
         return true;
     }
 
-    /// Puts HTTP/2 in the place of the handler that has read `first`.
+    /// Replaces the handler that read `first` with the HTTP/2 codec.
     static void switchToHttp2(
             ChannelHandlerContext from,
             ByteBuf first,
@@ -145,7 +147,7 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
         ProxyExchange current = exchange;
         if (message instanceof Http2HeadersFrame headers) {
             if (isMalformed(headers)) {
-                // The end of the stream tells the exchange.
+                // Closing the stream notifies the exchange.
                 from.writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.PROTOCOL_ERROR));
                 return;
             }
@@ -167,7 +169,8 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
         }
     }
 
-    /// RFC 9113, 8.1 and 8.3.1: a head says what is asked, trailers end the request and say nothing of that kind.
+    /// Checks RFC 9113, 8.1 and 8.3.1: request headers need the mandatory pseudo-headers. Trailers
+    /// must end the stream and have no pseudo-headers.
     private boolean isMalformed(Http2HeadersFrame frame) {
         Http2Headers headers = frame.headers();
         if (headReceived) {
@@ -179,7 +182,6 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
                         && (headers.scheme() == null || headers.path() == null));
     }
 
-    /// Whether HTTP/1.1 has it on its first line.
     private static boolean isPseudoHeader(CharSequence name) {
         return !name.isEmpty() && name.charAt(0) == ':';
     }
@@ -254,7 +256,7 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
         if (!(cause instanceof Http2Exception)) {
             from.close();
         }
-        // Otherwise the codec closes the stream, and tells the client what was wrong.
+        // Otherwise the codec closes the stream and reports the error to the client.
     }
 
     @Override
@@ -315,6 +317,6 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
 
     @Override
     public void startTunnel(UpstreamChannel upstream) {
-        // Nobody asks for it over HTTP/2.
+        // Upgrades are never requested over HTTP/2.
     }
 }

@@ -11,7 +11,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 
-/// Writes one answer over HTTP/2.
+/// Writes one response over HTTP/2.
 final class Http2ResponseWriter implements ResponseWriter {
 
     private final Http2ClientStream client;
@@ -58,7 +58,7 @@ final class Http2ResponseWriter implements ResponseWriter {
     public void writeHead(GatewayResponse response, ResponseHead upstreamHead) {
         status = response.status();
         boolean noBody = GatewayResponse.isBodiless(status) || upstreamHead.length() == 0;
-        // What a filter made of a status must not promise a body that cannot come.
+        // A filter may have set a status that allows no body, so do not announce one.
         if (GatewayResponse.isBodiless(status)) {
             response.fields().remove("content-length");
         }

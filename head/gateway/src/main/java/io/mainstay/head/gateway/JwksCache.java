@@ -27,7 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Keys of issuers, fetched when a route names them, every five minutes, and when a token names one that is not known, but not more often than every ten seconds.
+/// Fetches and caches the signing keys (JWKS) of token issuers. Keys are fetched when a route names
+/// the issuer, every five minutes, and when a token names an unknown key, but at most once every
+/// ten seconds.
 final class JwksCache implements TokenValidator, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JwksCache.class);
@@ -37,8 +39,8 @@ final class JwksCache implements TokenValidator, AutoCloseable {
     private static final int MAX_BYTES = 1 << 20;
     private static final Pattern JWKS_URI = Pattern.compile("\"jwks_uri\"\\s*:\\s*\"([^\"]+)\"");
 
-    /// @param keys `null`: they could not be fetched yet
-    /// @param fetched completes when the fetch that began at `fetchStartNanos` has ended
+    /// @param keys the keys, or `null` if no fetch has succeeded yet
+    /// @param fetched completes when the fetch that started at `fetchStartNanos` has ended
     private record CacheEntry(
             @Nullable JwkSet keys, long fetchStartNanos, CompletableFuture<Boolean> fetched) {}
 
@@ -82,7 +84,7 @@ final class JwksCache implements TokenValidator, AutoCloseable {
         return entry == null ? null : entry.fetched;
     }
 
-    /// Begins to fetch, unless somebody does.
+    /// Starts a fetch, unless one was started recently.
     void fetch(String source) {
         long now = clock.nanoTime();
         CacheEntry started =

@@ -16,10 +16,12 @@ import org.jspecify.annotations.Nullable;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A copy of a request that goes to another service. Its answer is thrown away, and nothing that becomes of it reaches the client.
+/// Sends a copy of a request to another service. The response is discarded, and the outcome never
+/// affects the client.
 final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.ResponseHandler {
 
-    /// Under way at once; above it requests go without a copy, so that a slow service costs no memory.
+    /// Above this limit requests are not mirrored, so that a slow mirror service cannot exhaust
+    /// memory.
     private static final int MAX_IN_FLIGHT = 500;
 
     private static final long TIMEOUT_MS = 30_000;
@@ -51,8 +53,8 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
                         this);
     }
 
-    /// @param request as the service gets it
-    /// @param bytes its body
+    /// @param request the request as the primary service receives it
+    /// @param bytes the request body
     static void send(
             GatewayRequest request,
             byte[] bytes,
@@ -106,12 +108,12 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
 
     @Override
     public void onInterim(ResponseHead head) {
-        // Nobody waits for it.
+        // Ignored.
     }
 
     @Override
     public void onHead(ResponseHead head) {
-        // Its body follows.
+        // Ignored; the body follows.
     }
 
     @Override
@@ -136,12 +138,12 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
 
     @Override
     public void onReadComplete() {
-        // Nothing was written.
+        // Nothing to flush.
     }
 
     @Override
     public void onWritabilityChanged(boolean writable) {
-        // All of the request is here.
+        // The request is already complete.
     }
 
     @Override
@@ -171,12 +173,12 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
 
     @Override
     public void setAutoRead(boolean enabled) {
-        // All of the request is here.
+        // The request is already complete.
     }
 
     @Override
     public void flush() {
-        // Nothing was written.
+        // Nothing to flush.
     }
 
     @Override
@@ -186,12 +188,12 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
 
     @Override
     public void onResponseComplete(boolean keepAlive) {
-        // The client hears of its own request only.
+        // The mirror does not affect the real client.
     }
 
     @Override
     public void abortResponse() {
-        // The client hears of its own request only.
+        // The mirror does not affect the real client.
     }
 
     @Override

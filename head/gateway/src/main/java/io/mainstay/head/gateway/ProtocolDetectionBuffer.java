@@ -4,13 +4,14 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a connection begins with, until it is enough to tell its protocol: a network may cut anywhere.
+/// Buffers the first bytes of a connection until there are enough to detect its protocol. The
+/// network may split the bytes anywhere.
 final class ProtocolDetectionBuffer {
 
     private @Nullable ByteBuf buffered;
 
-    /// @param in this object's from now on
-    /// @return all that has come, the caller's to release; `null`: it is not enough
+    /// @param in the bytes just read; this buffer takes ownership
+    /// @return all bytes received, which the caller must release, or `null` if more are needed
     @Nullable ByteBuf add(ByteBuf in) {
         ByteBuf all = in;
         ByteBuf previous = buffered;

@@ -23,11 +23,13 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-/// One request from its head to the end of its answer: its route, the filters there and back, and what the gateway answers where no service does. On the event loop
-/// of its client, which is also that of the services' connections.
+/// Handles one request from its head to the end of its response. Selects the route, runs the
+/// request and response filters, and responds locally when no service does.
+///
+/// Confined to the client's event loop, which also runs the upstream connections.
 final class ProxyExchange implements RequestFilterChain.Listener {
 
-    /// A route that forwards to itself would go on for ever.
+    /// Stops a route that forwards to itself from looping forever.
     private static final int MAX_FORWARDS = 5;
 
     private final DownstreamClient client;
@@ -36,7 +38,8 @@ final class ProxyExchange implements RequestFilterChain.Listener {
     private final GatewayRequest request;
     private final Router router;
 
-    /// The rule for the path that the client sent, also after a forward or fallback.
+    /// The CORS rule for the path that the client sent. It still applies after a forward or
+    /// fallback.
     private final @Nullable CorsPolicy globalCors;
 
     /// `null` if no route has a cache.
@@ -52,7 +55,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
     private long bodyBytes;
     private boolean finished;
 
-    /// Whether a service of a route that was left may have heard of the request.
+    /// Whether the service of an earlier route may have received the request.
     private boolean sentOnEarlierRoute;
 
     ProxyExchange(
@@ -82,7 +85,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         selectRoute(null);
     }
 
-    /// @param failure why another route was left for this one; `null`: it is the first
+    /// @param failure the reason for falling back to this route, or `null` if it is not a fallback
     private void selectRoute(@Nullable String failure) {
         Route route = router.route(request, resources.balancer()::isRegistered);
         if (route == null) {
@@ -174,7 +177,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         }
     }
 
-    /// A filter can make `..` of a part of a segment. The client's own path is checked on arrival.
+    /// A filter can turn part of a segment into `..`. The client's own path is checked on arrival.
     private boolean hasDotSegment(FilterContext call) {
         TargetUrl target = call.target();
         String path = target == null ? request.path() : target.path().split("\\?", 2)[0];
@@ -237,7 +240,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         }
     }
 
-    /// A piece of the request's body; the exchange's to release.
+    /// Accepts a chunk of the request body and takes ownership of it.
     void onRequestBody(ByteBuf chunk) {
         if (finished) {
             chunk.release();
@@ -258,12 +261,12 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         }
     }
 
-    /// Connection to the service; `null`: there is none at this moment.
+    /// Returns the upstream connection, or `null` if there is none right now.
     @Nullable UpstreamChannel upstream() {
         return routeContext == null ? null : routeContext.upstream();
     }
 
-    /// The route that it is on; `null`: it has none yet.
+    /// Returns the current route's context, or `null` if no route is selected yet.
     @Nullable RouteContext routeContext() {
         return routeContext;
     }
@@ -274,12 +277,12 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         }
     }
 
-    /// Its answer has begun: nobody needs the body again.
+    /// Releases the request body. It is not needed for a retry once the response has started.
     void discardRequestBody() {
         body.discard();
     }
 
-    /// The client takes more again, or does not.
+    /// Applies the client's backpressure to the upstream connection.
     void onClientWritabilityChanged(boolean writable) {
         UpstreamChannel channel = upstream();
         if (channel != null) {
@@ -287,7 +290,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         }
     }
 
-    /// No service answers, and nothing can be done any more but what the route has for that.
+    /// Handles a final upstream failure by using the route's fallback, if it has one.
     void onUpstreamFailure(UpstreamFailure failure) {
         CircuitBreakerFilter breakerFilter = routeContext == null ? null : routeContext.route().breaker();
         if (breakerFilter != null) {
@@ -331,14 +334,14 @@ final class ProxyExchange implements RequestFilterChain.Listener {
                         : GatewayErrors.of(failure, current.describeTarget(), current.route().id()));
     }
 
-    /// The gateway answers itself.
+    /// Sends a response that the gateway generated itself.
     private void respondLocally(DirectResponse localResponse) {
         recordLocalResponse(localResponse);
         writer.writeLocal(localResponse);
         complete(localResponse.status(), true);
     }
 
-    /// No service has answered.
+    /// Reports to the idempotency filter that no service responded.
     private void recordLocalResponse(DirectResponse localResponse) {
         RouteContext current = routeContext;
         IdempotencyRecorder recorder = current == null ? null : current.takeRecorder();
@@ -351,7 +354,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         return resources.clock().nanoTime() - startNanos;
     }
 
-    /// @param delivered whether the client has got all of it
+    /// @param delivered whether the client received the complete response
     void complete(int status, boolean delivered) {
         if (finished) {
             return;
@@ -378,10 +381,10 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         }
     }
 
-    /// The client has closed its connection.
+    /// Called when the client has closed its connection.
     void onClientDisconnected() {
         if (!finished && responseHandler.isRecorded()) {
-            // It will ask again, and must find what became of its request.
+            // The client will repeat the request and must then find its outcome, so keep reading.
             responseHandler.onClientDisconnected();
             onClientWritabilityChanged(true);
         } else if (!finished) {

@@ -10,10 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The body of one request on its way. Pieces wait here until there is a connection, and stay for a while if they may have to be sent again.
+/// Buffers the body of one request. Chunks wait here until there is an upstream connection, and are
+/// retained up to a limit if the request may be retried.
 final class RequestBodyBuffer {
 
-    /// More is neither held back nor kept: the client waits, or the request cannot be repeated.
+    /// Above this limit, reading from the client pauses, or the request can no longer be retried.
     static final int MAX_BUFFERED_BYTES = 64 << 10;
 
     private boolean chunked;
@@ -26,14 +27,14 @@ final class RequestBodyBuffer {
     private int aggregationLimit;
     private @Nullable CompletableFuture<byte @Nullable []> aggregation;
 
-    /// @param chunked whether its length is not known in advance
-    /// @param retainForRetry whether the request may be sent again
+    /// @param chunked whether the length is unknown in advance
+    /// @param retainForRetry whether the request may be retried
     RequestBodyBuffer(boolean chunked, boolean retainForRetry) {
         this.chunked = chunked;
         this.retainForRetry = retainForRetry;
     }
 
-    /// @param chunk the body's to release
+    /// @param chunk this buffer takes ownership
     void add(ByteBuf chunk) {
         UpstreamChannel channel = upstream;
         if (channel == null) {
@@ -54,9 +55,10 @@ final class RequestBodyBuffer {
         channel.sendBody(chunk);
     }
 
-    /// Keeps all of it here until it is complete. Before there is a connection.
+    /// Buffers the whole body and returns it once it is complete. Must be called before there is a
+    /// connection.
     ///
-    /// @param maxBytes above it there is `null` in the answer
+    /// @param maxBytes the size above which the future completes with `null`
     CompletableFuture<byte @Nullable []> aggregate(int maxBytes) {
         aggregationLimit = Math.max(aggregationLimit, maxBytes);
         if (bufferedBytes > maxBytes) {
@@ -87,7 +89,7 @@ final class RequestBodyBuffer {
         return bytes;
     }
 
-    /// Another body in the place of one that is complete and was not sent yet.
+    /// Replaces a body that is complete and has not been sent yet.
     void replace(byte[] newBody) {
         chunks.forEach(ByteBuf::release);
         chunks.clear();
@@ -100,7 +102,7 @@ final class RequestBodyBuffer {
         return chunked;
     }
 
-    /// Whether so much waits that the client should, too.
+    /// Whether so much is buffered that reading from the client should pause.
     boolean isFull() {
         return upstream == null && bufferedBytes > Math.max(aggregationLimit, MAX_BUFFERED_BYTES);
     }
@@ -116,7 +118,7 @@ final class RequestBodyBuffer {
         }
     }
 
-    /// Whether all of it is here, and it is nothing.
+    /// Whether the body is complete and has no bytes.
     boolean isEmpty() {
         return complete && replayable && bufferedBytes == 0;
     }
@@ -125,7 +127,7 @@ final class RequestBodyBuffer {
         return complete;
     }
 
-    /// Sends what there is, and what comes from now on.
+    /// Sends the buffered chunks, and all later ones, to the connection.
     void sendTo(UpstreamChannel connection) {
         upstream = connection;
         List<ByteBuf> waiting = List.copyOf(chunks);
@@ -140,17 +142,17 @@ final class RequestBodyBuffer {
         }
     }
 
-    /// The connection is gone; what comes waits for the next one.
+    /// Detaches the connection. Later chunks are buffered for the next one.
     void detach() {
         upstream = null;
     }
 
-    /// Whether all that came so far can be sent once more.
+    /// Whether everything received so far can be sent again.
     boolean isReplayable() {
         return replayable;
     }
 
-    /// It will not be sent again.
+    /// Releases the buffered chunks. The body cannot be sent again afterwards.
     void discard() {
         chunks.forEach(ByteBuf::release);
         chunks.clear();

@@ -9,16 +9,18 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// A request on its way through the filters of its route. One that waits for something holds nothing up but this request, and is asked again then.
+/// Runs a request through its route's filters. A filter that waits for something delays only this
+/// request, and is called again when the wait is over.
 final class RequestFilterChain {
 
-    /// Who sends the request on.
+    /// Receives the filtered request.
     interface Listener {
 
-        /// Whether the request still takes this way: its client may be gone.
+        /// Whether the request is still on this route. Its client may have disconnected.
         boolean isActive(FilterContext call);
 
-        /// @param localResponse what ends the request here; `null`: it goes on
+        /// @param localResponse the response with which a filter ended the request, or `null` to
+        ///     continue
         void onRequestFiltered(FilterContext call, @Nullable DirectResponse localResponse);
     }
 

@@ -12,16 +12,16 @@ import java.util.Locale;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
 
-/// Applies a route's body filters to a whole response. A body that they cannot read fails the
-/// response, since it may hold what they should remove.
+/// Applies a route's body filters to a complete response. If the filters cannot read the body, the
+/// response fails, because the body may contain data that they should remove.
 final class ResponseBodyEditor {
 
-    /// Of a body, both as received and decompressed.
+    /// Size limit of a body, both as received and after decompression.
     static final int MAX_BYTES = 8 << 20;
 
     static final String TOO_LARGE = "sent a body larger than the body filters' limit of " + MAX_BYTES + " bytes";
 
-    /// The message says what the service did, without a subject.
+    /// The message describes what the service did, and is appended to the service's name.
     static final class UnreadableBodyException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -32,7 +32,7 @@ final class ResponseBodyEditor {
 
     private ResponseBodyEditor() {}
 
-    /// Returns those of a route's filters that apply to a response.
+    /// Returns the route's body filters that apply to a response.
     static List<ResponseBodyFilter> select(List<ResponseBodyFilter> changes, GatewayResponse response) {
         // The parts of a multipart response have content types of their own.
         return hasPrefix(response, "content-type", "multipart/byteranges")

@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Answers that routes keep. Thread-safe. What was asked for least recently goes first when a route's share is full.
+/// Caches responses per route. When a route reaches its size limit, its least recently used
+/// responses are evicted. Thread-safe.
 final class ResponseCache {
 
     private static final int OVERHEAD_BYTES = 500;
 
-    /// @param fields as the service sent them; copied for each use
+    /// @param fields the headers as the service sent them; copied for each use
     record CachedResponse(int status, HeaderFields fields, byte[] body, long storedAtNanos) {
 
         GatewayResponse response() {
@@ -31,11 +32,11 @@ final class ResponseCache {
         }
     }
 
-    /// The answers of one route.
+    /// The cached responses of one route.
     private static final class RouteCache {
         final Map<String, CachedResponse> responses = new LinkedHashMap<>(16, 0.75f, true);
 
-        /// What the service looks at besides the address, by address.
+        /// The request headers that the service named in `Vary`, by URL.
         final Map<String, List<String>> varyHeaders = new LinkedHashMap<>(16, 0.75f, true);
 
         long bytes;
@@ -52,7 +53,7 @@ final class ResponseCache {
         return (clock.nanoTime() - cached.storedAtNanos) / 1_000_000;
     }
 
-    /// @param maxAgeMs its age
+    /// Returns the cached response, or `null` if there is none younger than `maxAgeMs`.
     @Nullable CachedResponse find(String route, CacheKey request, long maxAgeMs) {
         RouteCache routeCache = routes.get(route);
         if (routeCache == null) {
@@ -65,7 +66,7 @@ final class ResponseCache {
         }
     }
 
-    /// @param fields as the service sent them; the cache's from now on
+    /// @param fields the headers as the service sent them; the cache takes ownership
     void put(
             String route,
             CacheFilter filter,

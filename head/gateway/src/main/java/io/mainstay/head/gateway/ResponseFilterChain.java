@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// The answer of a service on its way through the filters of the route. Bodies stream, unless a filter must see one as a whole. To be closed when the exchange ends.
+/// Runs a service's response through the route's filters. The body is streamed, unless a filter
+/// needs all of it. Must be closed when the exchange ends.
 final class ResponseFilterChain implements AutoCloseable {
 
-    /// A body that somebody wants as a whole, beside what the client gets.
+    /// A copy of the response for the cache or the idempotency filter, collected while it streams
+    /// to the client.
     private record ResponseCopy(int status, HeaderFields fields, BodyAggregator onBody) {}
 
     private final ResponseWriter writer;
@@ -48,7 +50,7 @@ final class ResponseFilterChain implements AutoCloseable {
         this.recorder = call.takeRecorder();
     }
 
-    /// Answers from the cache if there is something in it.
+    /// Responds from the cache if it has a fresh entry. Returns whether it responded.
     static boolean serveFromCache(ResponseWriter writer, ResponseCache cache, Route route, FilterContext call) {
         CacheFilter filter = route.cache();
         if (filter == null
@@ -59,7 +61,8 @@ final class ResponseFilterChain implements AutoCloseable {
         return serveFromCache(writer, cache, route, call, filter, filter.ttlMs());
     }
 
-    /// Answers with the last good answer if the route keeps those for times when its service has none.
+    /// Responds with the last good response, if the route serves stale entries when its service
+    /// fails. Returns whether it responded.
     static boolean serveStale(ResponseWriter writer, ResponseCache cache, RouteContext routeContext) {
         CacheFilter filter = routeContext.route().cache();
         return filter != null
@@ -106,7 +109,7 @@ final class ResponseFilterChain implements AutoCloseable {
         return true;
     }
 
-    /// Whether somebody else than the client waits for the answer.
+    /// Whether the idempotency filter waits for the response.
     boolean isRecorded() {
         return recorder != null;
     }
@@ -197,7 +200,7 @@ final class ResponseFilterChain implements AutoCloseable {
         }
     }
 
-    /// @return what is wrong with the answer; empty: nothing
+    /// @return the error message if the response is unusable, or else an empty string
     String onComplete(HeaderFields trailers) {
         ResponseCopy copy = cacheCopy;
         CacheFilter filter = route.cache();
@@ -238,7 +241,7 @@ final class ResponseFilterChain implements AutoCloseable {
         return error;
     }
 
-    /// Gives a whole body, packed if the route says so.
+    /// Writes a complete response, compressed if the route says so.
     private void writeFull(GatewayResponse response, byte[] body) {
         recordResponse(response.status(), response.fields(), body);
         CompressFilter compressFilter = route.compress();
@@ -264,7 +267,7 @@ final class ResponseFilterChain implements AutoCloseable {
         }
     }
 
-    /// @param body `null`: it is too long
+    /// @param body the body, or `null` if it was too large
     private void recordResponse(int status, HeaderFields fields, byte @Nullable [] body) {
         if (recorder == null) {
             return;
@@ -286,7 +289,7 @@ final class ResponseFilterChain implements AutoCloseable {
         }
     }
 
-    /// The answer broke off: nobody knows what the rest would have been.
+    /// Handles a truncated response, whose outcome is unknown.
     void onTruncated() {
         if (recorder != null) {
             recorder.onGatewayError(

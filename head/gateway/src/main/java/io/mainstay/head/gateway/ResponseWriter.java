@@ -6,15 +6,15 @@ import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.head.gateway.http1.ResponseHead;
 import io.netty.buffer.ByteBuf;
 
-/// Writes one answer in the protocol of its client.
+/// Writes one response in the client's protocol.
 interface ResponseWriter {
 
     boolean hasStarted();
 
-    /// Of the answer; 0 before it has begun.
+    /// Returns the response status, or 0 before the response has started.
     int status();
 
-    /// Whether the connection can take another request afterwards.
+    /// Whether the connection can serve another request afterwards.
     boolean isKeepAlive();
 
     void writeInterim(ResponseHead interim);
@@ -22,15 +22,15 @@ interface ResponseWriter {
     /// @param upstreamHead the head as the service sent it
     void writeHead(GatewayResponse response, ResponseHead upstreamHead);
 
-    /// @param chunk released when it is written
+    /// @param chunk released once it is written
     void writeBody(ByteBuf chunk);
 
     void finish(HeaderFields trailers);
 
-    /// A whole answer of the gateway's own.
+    /// Writes a complete response that the gateway generated itself.
     void writeLocal(DirectResponse response);
 
-    /// A whole answer of a service.
+    /// Writes a complete response from a service.
     default void writeFull(GatewayResponse response, byte[] body) {
         response.fields().remove("content-length");
         writeLocal(new DirectResponse(response.status(), response.fields(), body));

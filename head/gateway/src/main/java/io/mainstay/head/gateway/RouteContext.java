@@ -9,7 +9,8 @@ import io.netty.util.concurrent.ScheduledFuture;
 
 import org.jspecify.annotations.Nullable;
 
-/// A request on one of its routes: what it holds there, and who must be told when it leaves. A fallback is a stay of its own.
+/// The state of a request on one route: the resources it holds there, and the components to notify
+/// when it leaves the route. A fallback gets its own context.
 final class RouteContext {
 
     private final Route route;
@@ -32,12 +33,12 @@ final class RouteContext {
         return call;
     }
 
-    /// Hears what becomes of the request.
+    /// Sets the circuit breaker that receives the request's result.
     void setBreaker(CircuitBreaker value) {
         breaker = value;
     }
 
-    /// Is cancelled at the end.
+    /// Sets the timeout timer, which is cancelled on close.
     void setTimer(ScheduledFuture<?> value) {
         timer = value;
     }
@@ -50,22 +51,22 @@ final class RouteContext {
         return dispatcher;
     }
 
-    /// Connection to the service; `null`: there is none at this moment.
+    /// Returns the upstream connection, or `null` if there is none right now.
     @Nullable UpstreamChannel upstream() {
         return dispatcher == null ? null : dispatcher.upstream();
     }
 
-    /// Whether a service may have heard of the request.
+    /// Whether a service may have received the request.
     boolean hasSent() {
         return dispatcher != null && dispatcher.hasSent();
     }
 
-    /// The instance that was asked last; empty: none was.
+    /// Returns the instance tried last, or an empty string if there was none.
     String instance() {
         return dispatcher == null ? "" : dispatcher.instance();
     }
 
-    /// The service for people, with the instance that was asked.
+    /// Describes the service and the instance tried, for error messages.
     String describeTarget() {
         String service = route.uri().toString();
         String instance = instance();
@@ -74,17 +75,18 @@ final class RouteContext {
                 : service + " (" + instance + ")";
     }
 
-    /// Who must hear of the answer; see [FilterContext#takeRecorder].
+    /// Takes the idempotency filter's callback for the response; see [FilterContext#takeRecorder].
     @Nullable IdempotencyRecorder takeRecorder() {
         return call.takeRecorder();
     }
 
-    /// Whether somebody waits for the answer of the service, also if the client is gone.
+    /// Whether the idempotency filter waits for the service's response, even if the client
+    /// disconnects.
     boolean isRecorded() {
         return dispatcher != null && call.hasRecorder();
     }
 
-    /// The circuit breaker learns how the service did.
+    /// Reports the result to the circuit breaker.
     void recordResult(boolean success) {
         CircuitBreaker value = breaker;
         breaker = null;
@@ -93,7 +95,7 @@ final class RouteContext {
         }
     }
 
-    /// Nobody knows how the service would have done.
+    /// Aborts the request without reporting a result to the circuit breaker.
     void abort() {
         if (breaker != null) {
             breaker.releasePermit();
@@ -102,7 +104,7 @@ final class RouteContext {
         abortUpstream();
     }
 
-    /// Another answer takes the place of the service's.
+    /// Aborts the upstream request, because another response replaces the service's.
     void abortUpstream() {
         if (dispatcher != null) {
             dispatcher.abort();
@@ -116,8 +118,8 @@ final class RouteContext {
         }
     }
 
-    /// @param status of the answer; 0: there was none
-    /// @param elapsedNanos since the request came
+    /// @param status the response status, or 0 if there was no response
+    /// @param elapsedNanos the time since the request arrived
     void close(int status, long elapsedNanos) {
         cancelTimer();
         route.metrics().onRequestEnd(status, elapsedNanos);

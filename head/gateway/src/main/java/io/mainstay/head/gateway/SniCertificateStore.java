@@ -27,15 +27,19 @@ import java.util.Objects;
 
 import javax.net.ssl.SSLException;
 
-/// The certificates of the gateway's names: the node's own, and those of a folder, each for the names that it bears. Files are looked at again from time to time;
-/// connections keep what they began with. Of files that cannot be used the log says why, and what was read before stays.
+/// Selects the gateway's server certificate by SNI host name. Holds the node's certificate and
+/// those in a directory, each for the DNS names it lists.
+///
+/// The files are polled for changes; open connections keep their certificate. If a file is
+/// unusable, the reason is logged and the previously loaded version stays in use.
 final class SniCertificateStore implements Mapping<String, SslContext> {
 
     private static final Logger LOG = LoggerFactory.getLogger(SniCertificateStore.class);
 
     static final String KEY = "gateway-tls.certificates";
 
-    /// Certificate and key within a folder of their own, as certbot and Kubernetes write them.
+    /// File names of the certificate and key in a subdirectory, as certbot and Kubernetes write
+    /// them.
     private static final Map<String, String> SUBDIRECTORY_LAYOUTS =
             Map.of("fullchain.pem", "privkey.pem", "tls.crt", "tls.key");
 
@@ -43,7 +47,7 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
 
     private record Entry(String stamp, List<String> hostNames, @Nullable SslContext context) {}
 
-    /// @param defaultContext for names that no certificate bears
+    /// @param defaultContext used for host names that match no certificate
     private record Table(Map<String, SslContext> byHostName, @Nullable SslContext defaultContext) {}
 
     private final @Nullable TlsKeyFiles nodeKeys;
@@ -53,10 +57,10 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
     private final Map<TlsKeyFiles, Entry> entries = new LinkedHashMap<>();
     private volatile Table table = new Table(Map.of(), null);
 
-    /// @param nodeKeys for names that no other certificate bears
-    /// @param clientCaFile PEM file with authorities of clients; `null`: those are not asked for
-    ///     certificates
-    /// @param crlFile PEM file with lists of what those authorities have revoked; `null`: nothing
+    /// @param nodeKeys the node's certificate, used for host names that match no other certificate
+    /// @param clientCaFile PEM file with the CAs of client certificates, or `null` to not request
+    ///     client certificates
+    /// @param crlFile PEM file with the CRLs of those CAs, or `null` if nothing is revoked
     SniCertificateStore(
             @Nullable TlsKeyFiles nodeKeys,
             @Nullable Path directory,
@@ -73,9 +77,9 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
         return table.defaultContext == null;
     }
 
-    /// Reads what has changed.
+    /// Reloads the files that have changed.
     ///
-    /// @return whether anything has
+    /// @return whether any file changed
     synchronized boolean reload() {
         List<TlsKeyFiles> files = listKeyPairs();
         boolean changed = entries.keySet().retainAll(files);
@@ -109,14 +113,14 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
         if (directory != null) {
             try {
                 for (OperatorFile file : new OperatorFile(directory).list()) {
-                    // Kubernetes keeps older versions in folders with a dot.
+                    // Kubernetes keeps older versions in directories whose names start with a dot.
                     if (!fileName(file).startsWith(".")) {
                         add(file, files);
                     }
                 }
             } catch (IOException e) {
                 LOG.error("{}: cannot read directory {}: {}", KEY, directory, e.toString());
-                // What was read stays.
+                // Keep the certificates that are already loaded.
                 return List.copyOf(entries.keySet());
             }
         }
@@ -199,7 +203,7 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
         return new Table(names, defaultContext);
     }
 
-    /// @param name that the client asks for, in lower case; `null`: it asks for none
+    /// @param name the SNI host name in lower case, or `null` if the client sent none
     @Override
     public SslContext map(@Nullable String name) {
         Table current = table;

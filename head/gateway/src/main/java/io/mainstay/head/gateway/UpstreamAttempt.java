@@ -12,8 +12,8 @@ import io.netty.util.concurrent.ScheduledFuture;
 
 import org.jspecify.annotations.Nullable;
 
-/// One instance that is asked for a [UpstreamDispatcher]. What comes after its end belongs to
-/// nobody.
+/// One attempt of an [UpstreamDispatcher] to get a response from one instance. Events that arrive
+/// after the attempt has ended are dropped.
 final class UpstreamAttempt implements UpstreamListener {
 
     private final BackendInstance backend;
@@ -32,7 +32,7 @@ final class UpstreamAttempt implements UpstreamListener {
         this.handler = handler;
     }
 
-    /// @param timeoutMs for an answer to begin; 0: for ever
+    /// @param timeoutMs the time allowed until the response starts, or 0 for no limit
     void start(long timeoutMs, DownstreamClient client) {
         backend.onRequestStarted();
         if (timeoutMs > 0) {
@@ -44,7 +44,8 @@ final class UpstreamAttempt implements UpstreamListener {
         return backend;
     }
 
-    /// `null`: there is none; after the end of the attempt it may be another request's.
+    /// Returns the connection, or `null` if there is none. After the attempt has ended, the
+    /// connection may belong to another request.
     @Nullable UpstreamChannel connection() {
         return ended ? null : connection;
     }
@@ -57,7 +58,7 @@ final class UpstreamAttempt implements UpstreamListener {
         return ended;
     }
 
-    /// A used connection that gave no answer: nothing is known of the instance.
+    /// Whether a reused connection gave no response. That says nothing about the instance's health.
     boolean isStale() {
         return connection != null && connection.isReused() && !responded;
     }

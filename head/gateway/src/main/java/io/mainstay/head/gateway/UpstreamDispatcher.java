@@ -19,14 +19,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Brings one request to an instance of its service: to the next one if nothing of it was sent, once more over a fresh connection if a used one closed, and again as
-/// the route's retries say. The receiver hears of the attempt that counts only.
+/// Sends one request to an instance of its service.
+///
+/// If nothing was sent, the dispatcher fails over to the next instance. If a reused connection
+/// closed, it resends once on a new connection. It also retries as the route's retry policy
+/// specifies. The handler sees only the attempt whose outcome is final.
 final class UpstreamDispatcher {
 
     private static final Set<String> IDEMPOTENT =
             Set.of("GET", "HEAD", "OPTIONS", "PUT", "DELETE", "TRACE");
 
-    /// Takes the answer, or hears that there is none.
+    /// Receives the response, or the failure.
     interface ResponseHandler {
         void onInterim(ResponseHead head);
 
@@ -36,10 +39,10 @@ final class UpstreamDispatcher {
 
         void onComplete(HeaderFields trailers);
 
-        /// The answer has not begun, and nothing can be done any more.
+        /// Called when the response has not started and no further attempt is possible.
         void onFailure(UpstreamFailure failure);
 
-        /// The answer breaks off.
+        /// Called when the response breaks off.
         void onTruncated(UpstreamFailure failure);
 
         void onReadComplete();
@@ -47,12 +50,11 @@ final class UpstreamDispatcher {
         void onWritabilityChanged(boolean writable);
     }
 
-    /// @param host what the service sees as `Host`; empty: its own address
-    /// @param upgrade whether the connection shall become a WebSocket
-    /// @param hasHopByHopHeaders whether the request has fields that end with the client's
-    ///     connection
-    /// @param remainingMs for an answer to begin; [DeadlineHeaders#NONE]: for ever
-    /// @param callerRetries whether somebody before this gateway sends the request again if it
+    /// @param host the `Host` header for the service, or empty for the instance's own address
+    /// @param upgrade whether to upgrade the connection to a WebSocket
+    /// @param hasHopByHopHeaders whether the request has hop-by-hop headers
+    /// @param remainingMs the time left for the response to start, or [DeadlineHeaders#NONE]
+    /// @param callerRetries whether a caller in front of this gateway retries the request if it
     ///     fails
     record Spec(
             GatewayRequest request,
@@ -64,7 +66,7 @@ final class UpstreamDispatcher {
             long remainingMs,
             boolean callerRetries) {
 
-        /// gRPC needs HTTP/2 on the whole way.
+        /// gRPC needs HTTP/2 end to end.
         boolean isGrpc() {
             String type = request.fields().first("content-type");
             return type != null && type.startsWith("application/grpc");
@@ -81,7 +83,7 @@ final class UpstreamDispatcher {
     private final long startNanos;
     private @Nullable UpstreamAttempt attempt;
 
-    /// The second instance that is asked at the same time.
+    /// The other attempt in flight while the request is hedged.
     private @Nullable UpstreamAttempt parallelAttempt;
 
     private int attempts;
@@ -106,22 +108,21 @@ final class UpstreamDispatcher {
         this.startNanos = resources.clock().nanoTime();
     }
 
-    /// Whether the same request twice does what one does.
     static boolean isIdempotent(String method) {
         return IDEMPOTENT.contains(method);
     }
 
-    /// The instance that was asked last; empty: none was.
+    /// Returns the instance tried last, or an empty string if there was none.
     String instance() {
         return attempt == null ? "" : attempt.backend().toString();
     }
 
-    /// Whether a service may have heard of the request.
+    /// Whether a service may have received the request.
     boolean hasSent() {
         return sent;
     }
 
-    /// Its connection; `null`: there is none at this moment.
+    /// Returns the current attempt's connection, or `null` if there is none right now.
     @Nullable UpstreamChannel upstream() {
         return attempt == null ? null : attempt.connection();
     }
@@ -162,7 +163,7 @@ final class UpstreamDispatcher {
         }
     }
 
-    /// Asks another instance beside the one that lets the client wait.
+    /// Sends the request to a second instance while the first has not responded yet.
     private void sendHedgedRequest() {
         UpstreamAttempt first = attempt;
         if (finished
@@ -187,7 +188,8 @@ final class UpstreamDispatcher {
         }
     }
 
-    /// Whether the other one of two goes on when `last` has ended without an answer that counts.
+    /// Makes the other hedged attempt the current one after `last` ended without a usable response.
+    /// Returns whether that attempt is still in flight.
     private boolean continueWithOtherAttempt(UpstreamAttempt last) {
         UpstreamAttempt other = last.equals(attempt) ? parallelAttempt : attempt;
         parallelAttempt = null;
@@ -205,7 +207,7 @@ final class UpstreamDispatcher {
                 && body.isReplayable();
     }
 
-    /// Whether the share of requests that may be sent again is not used up.
+    /// Takes one retry from the route's retry budget. Returns `false` if the budget is used up.
     private boolean trySpendRetryBudget() {
         return spec.route.retryPercent() == 0 || spec.route.metrics().retryBudget().tryWithdraw();
     }
@@ -215,7 +217,7 @@ final class UpstreamDispatcher {
         spec.route.metrics().onRetry();
         tried.add(last);
         if (!resources.balancer().hasUntried(spec.url, spec.route.balance(), tried)) {
-            // All were tried: from the beginning.
+            // All instances were tried, so start over.
             tried.clear();
         }
         long backoffMs = retry.backoffMs(retries, loop.random().nextDouble());
@@ -232,7 +234,7 @@ final class UpstreamDispatcher {
         }
     }
 
-    /// No answer of `last` has begun, and none will.
+    /// Handles an attempt that failed before its response started.
     void onAttemptFailed(UpstreamFailure failure, UpstreamAttempt last) {
         RetryFilter retry = spec.route.retry();
         boolean stale = last.isStale();
@@ -243,7 +245,7 @@ final class UpstreamDispatcher {
             return;
         }
         if (stale && !reconnected && isIdempotent(spec.request.method()) && body.isReplayable()) {
-            // The service closed it while the request was under way to it.
+            // The service closed the reused connection while the request was in flight.
             reconnected = true;
             dispatch(last.backend(), true);
             return;
@@ -272,7 +274,7 @@ final class UpstreamDispatcher {
         handler.onFailure(failure);
     }
 
-    /// The client is gone, or another answer takes the place of this one.
+    /// Aborts all attempts, because the client disconnected or another response replaces this one.
     void abort() {
         if (!finished) {
             finished = true;
@@ -285,14 +287,14 @@ final class UpstreamDispatcher {
         }
     }
 
-    /// An instance has taken a connection: the request goes to it.
+    /// Sends the request once an instance has accepted the connection.
     void onConnected(UpstreamChannel channel) {
         sent = true;
         long elapsedMs = (resources.clock().nanoTime() - startNanos) / 1_000_000;
         DeadlineHeaders.writeHeaders(
                 spec.request.fields(),
                 spec.remainingMs == DeadlineHeaders.NONE ? DeadlineHeaders.NONE : spec.remainingMs - elapsedMs,
-                // An instance that took no connection has heard nothing.
+                // Failed connects do not count as attempts, since those instances received nothing.
                 1 + retries + (parallelAttempt == null ? 0 : 1));
         channel.sendHead(
                 spec.request,
@@ -303,7 +305,7 @@ final class UpstreamDispatcher {
         client.flushAfterRead(channel);
     }
 
-    /// Whether the answer of `from` counts. Otherwise another attempt goes on.
+    /// Returns whether the response of `from` is the final one. If not, another attempt continues.
     boolean acceptResponse(UpstreamAttempt from, ResponseHead head) {
         RetryFilter retry = spec.route.retry();
         if (retry != null
@@ -325,7 +327,7 @@ final class UpstreamDispatcher {
         return true;
     }
 
-    /// The answer that counts has ended.
+    /// Called when the final response has ended.
     void onResponseComplete() {
         finished = true;
     }

@@ -10,7 +10,9 @@ import io.mainstay.head.gateway.http1.RequestHead;
 
 import org.jspecify.annotations.Nullable;
 
-/// A request on its way out: what its service sees of it, how long that may take, and who gets a copy. It may leave several times, once for each route that it is on.
+/// Prepares a request for its service: sets the target and the forwarding headers, computes the
+/// timeout, and sends the mirror request. A request can be prepared several times, once for each
+/// route that it passes through.
 final class UpstreamRequest {
 
     private final DownstreamClient client;
@@ -21,16 +23,17 @@ final class UpstreamRequest {
     private final Router router;
     private final RequestBodyBuffer body;
 
-    /// Path that the client asked for.
+    /// The path that the client requested.
     private final String originalPath;
 
     private final long callerTimeoutMs;
     private final boolean callerRetries;
 
-    /// The forwarding headers before this gateway added to them; saved only if a fallback can follow.
+    /// The forwarding headers before this gateway added to them; saved only if a fallback can
+    /// follow.
     private @Nullable HeaderFields savedForwarded;
 
-    /// @param request as it came: filters change it afterwards
+    /// @param request the request as received; filters modify it afterwards
     UpstreamRequest(
             DownstreamClient client,
             GatewayResources resources,
@@ -55,17 +58,17 @@ final class UpstreamRequest {
         return originalPath;
     }
 
-    /// For the answer to begin, in milliseconds; [DeadlineHeaders#NONE]: for ever.
+    /// Returns the time in milliseconds left for the response to start, or [DeadlineHeaders#NONE].
     long timeoutMs(Route route, long elapsedNanos) {
         return Math.max(0, DeadlineHeaders.remainingMs(callerTimeoutMs, route, elapsedNanos / 1_000_000));
     }
 
-    /// Makes the request what the service shall see, and sends the copy that the route asks for.
+    /// Rewrites the request for the service, and mirrors it if the route says so.
     ///
-    /// @return still to begin
+    /// @return a dispatcher that is not started yet
     UpstreamDispatcher prepare(TargetUrl url, Route route, FilterContext call, long timeoutMs, UpstreamDispatcher.ResponseHandler handler) {
         if (call.target() != null) {
-            // The whole address was chosen by a filter.
+            // A filter chose the complete URL.
             int queryStart = url.path().indexOf('?');
             String path = queryStart < 0 ? url.path() : url.path().substring(0, queryStart);
             request.path(path.isEmpty() ? "/" : path);

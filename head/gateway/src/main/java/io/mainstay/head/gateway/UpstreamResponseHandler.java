@@ -10,8 +10,8 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-/// The answer of a service, on its way to the client of an [ProxyExchange]. What the gateway
-/// answers itself does not come here.
+/// Relays a service's response to the client of a [ProxyExchange]. Responses that the gateway
+/// generates itself do not pass through here.
 final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandler {
 
     private final ProxyExchange exchange;
@@ -20,7 +20,8 @@ final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandle
     private final ResponseCache cache;
     private @Nullable ResponseFilterChain filterChain;
 
-    /// Whether nobody hears the answer; it is kept then.
+    /// Whether the client has disconnected. The response is then only recorded for the idempotency
+    /// filter.
     private boolean clientDisconnected;
 
     UpstreamResponseHandler(ProxyExchange exchange, ResponseWriter writer, DownstreamClient client, ResponseCache cache) {
@@ -93,7 +94,7 @@ final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandle
         if (filterChain != null) {
             filterChain.onTruncated();
         }
-        // The client must not take half an answer for a whole one.
+        // The client must not mistake a truncated response for a complete one.
         exchange.complete(writer.status(), false);
         if (!clientDisconnected) {
             client.abortResponse();
@@ -110,13 +111,13 @@ final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandle
         client.setAutoRead(writable);
     }
 
-    /// Whether somebody keeps the answer, also if the client is gone.
+    /// Whether the idempotency filter records the response, even if the client disconnects.
     boolean isRecorded() {
         RouteContext routeContext = exchange.routeContext();
         return filterChain != null ? filterChain.isRecorded() : routeContext != null && routeContext.isRecorded();
     }
 
-    /// The client is gone, and the answer is still wanted.
+    /// Notes that the client has disconnected while the response is still needed.
     void onClientDisconnected() {
         clientDisconnected = true;
     }

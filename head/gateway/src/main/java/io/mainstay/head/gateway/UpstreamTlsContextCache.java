@@ -24,8 +24,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/// For services that speak TLS: those whose certificates the JDK trusts, and those that an operator's own authority has signed. Each is made when the first connection
-/// needs it, and anew after its files have changed.
+/// Caches the TLS contexts for connections to services. A context trusts the JDK's CAs and the
+/// operator's own. It is created when a connection first needs it, and again after its files have
+/// changed.
 final class UpstreamTlsContextCache {
 
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamTlsContextCache.class);
@@ -36,16 +37,16 @@ final class UpstreamTlsContextCache {
     private final @Nullable Path certificateDirectory;
     private final Map<String, CachedContext> contexts = new ConcurrentHashMap<>();
 
-    /// @param caFile PEM file with further certificates to trust
-    /// @param certificateDirectory folder with those that the gateway shows to services: `NAME.crt`
-    ///     and `NAME.key`
+    /// @param caFile PEM file with additional CA certificates to trust
+    /// @param certificateDirectory holds the client certificates that the gateway presents to
+    ///     services: `NAME.crt` and `NAME.key`
     UpstreamTlsContextCache(@Nullable Path caFile, @Nullable Path certificateDirectory) {
         this.caFile = caFile;
         this.certificateDirectory = certificateDirectory;
     }
 
-    /// @param certificate name of the one to show; empty: none
-    /// @throws IOException with a sentence that says what is wrong with it
+    /// @param certificate the name of the client certificate to present, or empty for none
+    /// @throws IOException if the certificate is unusable; the message gives the reason
     SslContext context(String certificate) throws IOException {
         CachedContext cached = contexts.get(certificate);
         if (cached == null) {
@@ -64,7 +65,7 @@ final class UpstreamTlsContextCache {
         return cached.context;
     }
 
-    /// Forgets what has changed. Connections that are open keep what they began with.
+    /// Evicts the contexts whose files have changed. Open connections keep their context.
     void evictChanged() {
         contexts.forEach(
                 (certificate, cached) -> {

@@ -22,19 +22,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// First answers as znodes with a time to live: whoever makes the znode sends the request, on whatever node of the cluster, and a crash forgets none of them.
+/// Stores the first response for each idempotency key in a znode with a TTL. The request that
+/// creates the znode, on any node of the cluster, is the one sent to the service. Stored responses
+/// survive a crash.
 ///
 /// ```
 /// /mainstay/gateway/idempotency/<id>   fingerprint | status | count | name value … | body
 /// ```
-/// Status 0: there is no answer yet.
+/// Status 0 means that there is no response yet.
 final class ZnodeIdempotencyStore implements IdempotencyStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZnodeIdempotencyStore.class);
     private static final String ROOT = GatewayZnodes.ROOT + "/idempotency";
     private static final long POLL_INTERVAL_MS = 50;
 
-    /// The tree is in memory: what it may take of it together with everything else in there.
+    /// No new keys are accepted above this size of the whole znode tree, which is held in memory.
     private static final long MAX_TREE_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private final Coordination coordination;
@@ -45,7 +47,7 @@ final class ZnodeIdempotencyStore implements IdempotencyStore {
         this.clock = clock;
     }
 
-    /// What a znode holds.
+    /// The content of a znode.
     record Entry(String fingerprint, @Nullable DirectResponse response) {
 
         byte[] bytes() {
@@ -139,7 +141,7 @@ final class ZnodeIdempotencyStore implements IdempotencyStore {
         Znode znode = coordination.tree().find(path(id));
         byte[] data = znode == null ? null : znode.data();
         if (data == null) {
-            // It was given free a moment ago.
+            // The key was just released.
             create(id, fingerprint, ttlMs, deadlineNanos, claim, false);
             return;
         }

@@ -14,12 +14,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Shared buckets as znodes: each holds how full it was, and when. A node takes tokens by writing the rest, if nobody has written in between.
+/// Stores cluster-wide token buckets as znodes. Each znode holds a token count and the time of that
+/// count. A node takes tokens by writing the remainder with a compare-and-set.
 final class ZnodeTokenBucketStore implements SharedTokenBuckets {
 
     private static final String ROOT = GatewayZnodes.ROOT + "/limits";
 
-    /// How long an unused bucket stays after it is full again.
+    /// Time for which an unused bucket is kept after it has refilled.
     private static final long IDLE_RETENTION_MS = 600_000;
 
     private static final int MAX_ATTEMPTS = 20;
@@ -32,7 +33,7 @@ final class ZnodeTokenBucketStore implements SharedTokenBuckets {
         this.clock = clock;
     }
 
-    /// @param milliTokens of tokens
+    /// @param milliTokens the token count in thousandths
     record Bucket(long milliTokens, long updatedAtMs) {
 
         byte[] bytes() {
@@ -47,7 +48,8 @@ final class ZnodeTokenBucketStore implements SharedTokenBuckets {
             return new Bucket(in.number(), in.number());
         }
 
-        /// Clocks of nodes differ: time never runs backwards here.
+        /// Returns the bucket refilled up to `nowMs`. Its time never moves backwards, although node
+        /// clocks differ.
         Bucket refilledAt(long nowMs, double rate, long burst) {
             long elapsedMs = Math.max(0, nowMs - updatedAtMs);
             return new Bucket(
@@ -110,7 +112,7 @@ final class ZnodeTokenBucketStore implements SharedTokenBuckets {
                     } else if (error == CoordinationError.BAD_VERSION
                             || error == CoordinationError.NODE_EXISTS
                             || error == CoordinationError.NO_NODE) {
-                        // Another node was quicker.
+                        // Another node wrote first.
                         coordination.sync(retry, _ -> granted.complete(UNAVAILABLE));
                     } else {
                         granted.complete(UNAVAILABLE);

@@ -1,5 +1,5 @@
-/// The gateway's port: HTTP between clients and services. Start with [Http1ClientConnection], then
-/// [ProxyExchange].
+/// Implements the gateway's listener, an HTTP reverse proxy between clients and upstream services.
+/// Start with [Http1ClientConnection], then [ProxyExchange].
 @NullMarked
 package io.mainstay.head.gateway;
 

@@ -8,12 +8,13 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What two servers could understand in two ways (RFC 9112) never reaches a service.
+/// Checks that requests that two servers could interpret differently (RFC 9112) never reach a
+/// service.
 class AmbiguousRequestsTest {
 
     static final List<String> BAD =
             List.of(
-                    // A message has one length.
+                    // Ambiguous body length.
                     "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
                     "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\nContent-Length: 5\r\n\r\nhello",
                     "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5, 5\r\n\r\nhello",
@@ -24,25 +25,25 @@ class AmbiguousRequestsTest {
                     "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: xchunked\r\n\r\n0\r\n\r\n",
                     "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
                     "POST / HTTP/1.0\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
-                    // A name ends at its colon.
+                    // Malformed header names.
                     "POST / HTTP/1.1\r\nHost: a\r\nContent-Length : 5\r\n\r\nhello",
                     "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding\t: chunked\r\n\r\n0\r\n\r\n",
                     "GET / HTTP/1.1\r\nHost: a\r\n: x\r\n\r\n",
                     "GET / HTTP/1.1\r\nHost: a\r\nno colon\r\n\r\n",
-                    // No line goes on in the next one.
+                    // Line folding.
                     "GET / HTTP/1.1\r\nHost: a\r\nX: a\r\n b\r\n\r\n",
                     "GET / HTTP/1.1\r\n Host: a\r\n\r\n",
-                    // A line ends with CR LF.
+                    // Line endings other than CRLF.
                     "GET / HTTP/1.1\nHost: a\n\n",
                     "GET / HTTP/1.1\r\nHost: a\nX: b\r\n\r\n",
                     "GET / HTTP/1.1\r\nHost: a\r\nX: b\rY: c\r\n\r\n",
                     "GET / HTTP/1.1\r\nHost: a\r\nX: b\0\r\n\r\n",
-                    // One host.
+                    // Missing or ambiguous host.
                     "GET / HTTP/1.1\r\n\r\n",
                     "GET / HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n",
                     "GET / HTTP/1.1\r\nHost: a/b\r\n\r\n",
                     "GET http://b/ HTTP/1.1\r\nHost: a\r\n\r\n",
-                    // One address.
+                    // Malformed request target.
                     "GET  / HTTP/1.1\r\nHost: a\r\n\r\n",
                     "GET /a b HTTP/1.1\r\nHost: a\r\n\r\n",
                     "GET a HTTP/1.1\r\nHost: a\r\n\r\n",
@@ -53,7 +54,7 @@ class AmbiguousRequestsTest {
                     "GET /a%00 HTTP/1.1\r\nHost: a\r\n\r\n",
                     "GET /a% HTTP/1.1\r\nHost: a\r\n\r\n",
                     "GET /a#b HTTP/1.1\r\nHost: a\r\n\r\n",
-                    // Fields for the service cannot be made to end here.
+                    // `Connection` must not list end-to-end headers.
                     "GET / HTTP/1.1\r\nHost: a\r\nConnection: close, Authorization\r\n\r\n",
                     "GET / HTTP/1.1\r\nHost: a\r\nConnection: Content-Length\r\nContent-Length: 3\r\n\r\nabc",
                     // Other protocols.
@@ -62,7 +63,7 @@ class AmbiguousRequestsTest {
                     "CONNECT a:443 HTTP/1.1\r\nHost: a\r\n\r\n",
                     "\u0016\u0003\u0001\u0002\0\u0001\0\u0001\u00fc\u0003\u0003\r\n\r\n");
 
-    /// Whose head is good and whose chunks are not.
+    /// Requests with a valid head and malformed chunks.
     private static final List<String> BAD_CHUNKS =
             List.of(
                     "5\nhello\r\n0\r\n\r\n",

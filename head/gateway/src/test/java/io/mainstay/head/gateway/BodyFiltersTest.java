@@ -27,7 +27,7 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/// Bodies that are packed, rewritten, copied to another service, or kept for those who ask again.
+/// Tests bodies that are compressed, rewritten, mirrored, or stored for repeated requests.
 class BodyFiltersTest {
 
     private static final String JSON =
@@ -324,13 +324,13 @@ class BodyFiltersTest {
             assertThat(text(send("POST", "/o", "a", "Idempotency-Key", "k2"))).isEqualTo("order 2");
             assertThat(text(send("POST", "/o", "a"))).isEqualTo("order 3");
 
-            // Nothing was done, so the next one may try.
+            // Nothing reached a service, so the key can be used again.
             assertThat(send("POST", "/dead", "a", "Idempotency-Key", "k").statusCode())
                     .isEqualTo(502);
             assertThat(send("POST", "/dead", "a", "Idempotency-Key", "k").statusCode())
                     .isEqualTo(502);
 
-            // A client that is gone finds its answer later.
+            // A client that disconnected gets its response when it repeats the request.
             try (Socket gone = gateway.connect()) {
                 gone.getOutputStream()
                         .write(

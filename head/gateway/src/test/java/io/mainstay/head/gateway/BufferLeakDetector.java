@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Netty's leak detector, which looks at every buffer while this is open.
+/// Makes Netty's leak detector track every buffer until this is closed.
 final class BufferLeakDetector implements AutoCloseable {
 
     private static final int MAX_TRIES = 200;
@@ -29,12 +29,13 @@ final class BufferLeakDetector implements AutoCloseable {
         log.addAppender(reports);
     }
 
-    /// Buffers that nobody has released, with the places that had them. One is lost on purpose: when that is found, the earlier ones are, too.
+    /// Returns the buffers that were never released, with their access records. Leaks one buffer
+    /// deliberately: once that one is reported, all earlier leaks are too.
     List<String> findLeaks() {
         for (int i = 0; i < MAX_TRIES && texts(true).isEmpty(); i++) {
             leakOneBuffer();
             System.gc();
-            // The detector tells when the next buffer is made.
+            // The detector reports leaks when the next buffer is allocated.
             PooledByteBufAllocator.DEFAULT.buffer(1).release();
         }
         if (texts(true).isEmpty()) {
@@ -43,7 +44,7 @@ final class BufferLeakDetector implements AutoCloseable {
         return texts(false);
     }
 
-    /// Each with a note of its own, since the detector tells the same loss once only.
+    /// Gives each leak a unique hint, since the detector reports identical leaks only once.
     private static void leakOneBuffer() {
         PooledByteBufAllocator.DEFAULT.buffer(1).touch("the " + DELIBERATE_LEAKS.incrementAndGet() + "th");
     }

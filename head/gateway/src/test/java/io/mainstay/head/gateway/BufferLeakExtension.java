@@ -6,7 +6,8 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Every class of tests here fails if a buffer was lost in it. JUnit finds this by itself.
+/// Fails any test class in this module that leaks a buffer. JUnit discovers this extension
+/// automatically.
 public final class BufferLeakExtension implements BeforeAllCallback, AfterAllCallback {
 
     private static final ExtensionContext.Namespace NAMESPACE =

@@ -26,13 +26,14 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
-/// The certificate of the port is replaced again and again while clients connect: each gets one of the two, and an answer.
+/// Replaces the port's certificate repeatedly while clients connect. Each client must get one of
+/// the two certificates, and a response.
 class CertificateRotationTest {
 
     private static final int CLIENTS = 4;
     private static final int CONNECTIONS = 40;
 
-    /// Until both certificates were seen.
+    /// Upper bound while waiting to see both certificates.
     private static final int MAX_CONNECTIONS = 4_000;
 
     @TempDir Path directory;
@@ -40,7 +41,7 @@ class CertificateRotationTest {
     private final Set<String> seen = ConcurrentHashMap.newKeySet();
     private volatile String latest = "";
 
-    /// @return answers that were not good
+    /// @return the unexpected responses
     private List<String> connectRepeatedly(SSLContext tls, int port) throws IOException {
         List<String> bad = new ArrayList<>();
         for (int i = 0; i < CONNECTIONS || seen.size() < 2 && i < MAX_CONNECTIONS; i++) {
@@ -66,7 +67,7 @@ class CertificateRotationTest {
         return bad;
     }
 
-    /// As programs that renew certificates do it: one file after the other.
+    /// Replaces one file after the other, as certificate renewal tools do.
     private static void replace(Path from, Path to) throws IOException {
         Path beside = to.resolveSibling("new.tmp");
         Files.copy(from, beside);

@@ -19,10 +19,10 @@ import java.util.Base64;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Clients that prove who they are by a key, a password or a signature, and what they may.
+/// Tests client authentication by API key, password or signature, and role-based authorization.
 class ClientAuthenticationTest {
 
-    /// Of `CN=ann`, signed by itself.
+    /// A self-signed certificate for `CN=ann`.
     private static final String CERTIFICATE =
             "MIIBdDCCARmgAwIBAgIUMHsZ5O43+9EkHRo/lTdIE4ZhmRkwCgYIKoZIzj0EAwIwDjEMMAoGA1UEAwwDYW5uMCAXDTI2MTIyMzIwNTQwNFoYDzIxMjYxMTI5MjA1NDA0WjAOMQwwCgYDVQQDDANhbm4wWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAAQvWB5ZidT/W5G3R3q4GLOQx9tHXGlGxMzpOrx6yJrFmAMaALcuwwrmQnAUVlchb3xf6yWiTNubqPN2SNqB3pjYo1MwUTAdBgNVHQ4EFgQUejEosw+khkhG3Gpvn9DHPWoXZGQwHwYDVR0jBBgwFoAUejEosw+khkhG3Gpvn9DHPWoXZGQwDwYDVR0TAQH/BAUwAwEB/zAKBggqhkjOPQQDAgNJADBGAiEAmAiP/G8gTdXOdrHi51+E+t9zK7ZzZYp5KrEAfRweAZYCIQCJvmxAhYkylb0M2GpeULZklDXl0s64CPqzz84fLAzpNA==";
 
@@ -114,7 +114,7 @@ class ClientAuthenticationTest {
         assertThat(echo.heads()).hasSize(1);
     }
 
-    /// The body comes after the head, as with a client that waits for `100 Continue`.
+    /// Sends the body after the head, like a client that waits for `100 Continue`.
     private String signed(String secret, String body, String sent, int agoSeconds)
             throws Exception {
         String date =

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 
-/// Authorities stand for clients here.
+/// Uses self-signed CA certificates as the client certificates.
 class ClientTrustManagerTest {
 
     @TempDir Path directory;

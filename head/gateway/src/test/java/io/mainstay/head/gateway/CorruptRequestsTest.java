@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 
-/// Whatever bytes come: a service gets whole requests that can be understood in one way, and as many as the gateway knows of.
+/// Fuzzes the gateway with corrupt requests. A service must receive only complete, unambiguous
+/// requests, and no more of them than the gateway counted.
 class CorruptRequestsTest {
 
     private static final int CONNECTIONS = Integer.getInteger("mainstay.connections", 1_500);
@@ -128,7 +129,7 @@ class CorruptRequestsTest {
             socket.getOutputStream().write(bytes, 0, cut);
             socket.getOutputStream().write(bytes, cut, bytes.length - cut);
         } catch (IOException refused) {
-            // It may close as soon as it knows enough.
+            // The gateway may close as soon as it detects the error.
         }
     }
 
@@ -164,7 +165,7 @@ class CorruptRequestsTest {
             int length = Integer.parseInt(size, 16);
             if (length == 0) {
                 while (!line(in).isEmpty()) {
-                    // Fields after the body.
+                    // Trailers.
                 }
                 return;
             }

@@ -24,14 +24,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Instances that refuse, hang, cut, answer half a head, fail and dawdle stand beside two that are well, and routes change all the time: no request is lost that another
-/// instance could answer, and no buffer.
+/// Runs two healthy instances beside ones that refuse, hang, disconnect, send half a head, fail or
+/// respond slowly, while routes change constantly. No request that another instance could serve may
+/// be lost, and no buffer may leak.
 class FaultsUnderLoadTest {
 
     private static final int CLIENTS = 8;
     private static final int REQUESTS = 150;
 
-    /// Of memory, while it is watched.
+    /// The number of memory samples in the soak test.
     private static final int SAMPLES = 20;
 
     private static final long SLACK_KB = 4 << 10;
@@ -53,9 +54,9 @@ class FaultsUnderLoadTest {
         List<ScriptedService> all = new ArrayList<>();
         all.add(new ScriptedService((_, _, _, out) -> respondOk(out)));
         all.add(new ScriptedService((_, _, _, out) -> respondOk(out)));
-        // Hangs: until the gateway gives up there is nothing to read.
+        // Hangs: sends nothing until the gateway times out.
         all.add(new ScriptedService((_, _, in, _) -> in.read() > 0));
-        // Cuts, at first or later.
+        // Disconnects, at once or later.
         all.add(new ScriptedService((_, _, _, _) -> false));
         all.add(new ScriptedService((_, number, _, out) -> number < 5 && respondOk(out)));
         all.add(
@@ -67,7 +68,7 @@ class FaultsUnderLoadTest {
         all.add(
                 new ScriptedService(
                         (_, _, _, out) -> respond(out, "HTTP/1.1 503 Service Unavailable", "")));
-        // A byte at a time.
+        // Sends one byte at a time.
         all.add(
                 new ScriptedService(
                         (_, _, _, out) -> {
@@ -87,7 +88,7 @@ class FaultsUnderLoadTest {
         void run(GatewayFixture gateway) throws Exception;
     }
 
-    /// Runs `load` with a route to all of those services and to a port on which nobody listens.
+    /// Runs `load` with a route to all of those services and to a closed port.
     private void withFaults(Load load) throws Exception {
         List<ScriptedService> services = services();
         int dead = ReservedLoopbackPorts.reserve();
@@ -98,8 +99,7 @@ class FaultsUnderLoadTest {
             }
             ports[services.size()] = dead;
             gateway.service("ORDERS", ports);
-            // Many retries, since a machine that stands still for a moment makes good instances
-            // slow, too.
+            // Allow many retries, since a brief machine stall makes healthy instances slow too.
             gateway.route(
                     "orders",
                     "lb://orders",
@@ -114,8 +114,8 @@ class FaultsUnderLoadTest {
         }
     }
 
-    /// @param pauseMs between two requests
-    /// @return answers that were not good
+    /// @param pauseMs the delay between two requests
+    /// @return the unexpected responses
     private static List<String> sendRequests(GatewayFixture gateway, int requests, long pauseMs)
             throws IOException, InterruptedException {
         List<String> bad = new ArrayList<>();
@@ -132,7 +132,7 @@ class FaultsUnderLoadTest {
         return bad;
     }
 
-    /// Ten thousand further routes make each change a large one.
+    /// Ten thousand extra routes make each route change a large one.
     private static List<RouteDefinition> otherRoutes() {
         List<RouteDefinition> others = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
@@ -172,7 +172,8 @@ class FaultsUnderLoadTest {
                 });
     }
 
-    /// An hour; `-Dmainstay.soak-minutes=5` makes it shorter. Some hundred requests a second, so that others can work beside it.
+    /// Runs for an hour; `-Dmainstay.soak-minutes=5` shortens it. Sends only a few hundred requests
+    /// per second, to leave CPU for other work.
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void memoryStaysFlat() throws Exception {
@@ -204,7 +205,7 @@ class FaultsUnderLoadTest {
                         }
                     }
                     System.out.println(gateway.requests("orders") + " requests, " + samples);
-                    // What the first fifth has loaded and pooled stays.
+                    // Skip the first fifth, in which classes are loaded and pools fill.
                     Memory early = max(samples.subList(SAMPLES / 5, SAMPLES / 2));
                     Memory late = max(samples.subList(SAMPLES / 2, samples.size()));
                     assertThat(late.heapKb()).isLessThan(early.heapKb() + SLACK_KB);
@@ -218,7 +219,7 @@ class FaultsUnderLoadTest {
                 samples.stream().mapToLong(Memory::directKb).max().orElseThrow());
     }
 
-    /// What the process has after a collection.
+    /// The process's memory use after a garbage collection.
     private record Memory(long heapKb, long directKb) {
 
         static Memory now() {

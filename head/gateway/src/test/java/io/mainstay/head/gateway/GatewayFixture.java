@@ -47,7 +47,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/// The gateway's port on loopback, with routes and instances of the test's choice.
+/// A gateway listener on loopback, with routes and instances that the test chooses.
 final class GatewayFixture implements AutoCloseable {
 
     private final Map<String, ServiceInstancesView> services = new ConcurrentHashMap<>();
@@ -62,7 +62,7 @@ final class GatewayFixture implements AutoCloseable {
     private final Supplier<Http1ClientConnection> clients;
     private final JwksCache keys;
 
-    /// In memory; those of a node are tested with one.
+    /// An in-memory idempotency store. The znode store is tested with a real node.
     private final IdempotencyStore replies =
             new IdempotencyStore() {
                 private final Map<String, Claim> known = new ConcurrentHashMap<>();
@@ -150,7 +150,7 @@ final class GatewayFixture implements AutoCloseable {
         return result.router();
     }
 
-    /// Adds a route that takes all requests that no earlier one takes.
+    /// Adds a route that matches all requests that no earlier route matches.
     GatewayFixture route(String id, String uri, String... clauses) {
         List<Clause> predicates = new ArrayList<>();
         List<Clause> filters = new ArrayList<>();
@@ -170,7 +170,7 @@ final class GatewayFixture implements AutoCloseable {
         return routes(List.of(new RouteDefinition(id, uri, 0, predicates, filters, metadata)));
     }
 
-    /// Adds routes in one change, in which settings take effect, too.
+    /// Adds routes in one change, which also applies pending settings.
     GatewayFixture routes(List<RouteDefinition> more) {
         routes.addAll(more);
         router = buildRouter();
@@ -186,7 +186,7 @@ final class GatewayFixture implements AutoCloseable {
         routes(plan.routes());
     }
 
-    /// A setting of the whole plan; holds with the next change of routes.
+    /// Sets a gateway-wide setting, which takes effect with the next route change.
     GatewayFixture setting(String key, String value) {
         settings.put(key, value);
         return this;
@@ -232,7 +232,7 @@ final class GatewayFixture implements AutoCloseable {
         services.put(name, new ServiceInstancesView("default", name, 1, instances, Map.of()));
     }
 
-    /// Sends bytes and reads until the gateway closes, or until there are as many answers.
+    /// Sends bytes and reads until the gateway closes or the given number of responses has arrived.
     String sendAndRead(String bytes, int responses) throws IOException {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
@@ -247,7 +247,7 @@ final class GatewayFixture implements AutoCloseable {
         return socket;
     }
 
-    /// Reads whole answers with their bodies, as their heads say.
+    /// Reads complete responses, with their bodies framed as their heads declare.
     static String read(Socket socket, int responses) throws IOException {
         StringBuilder text = new StringBuilder();
         InputStream in = socket.getInputStream();
@@ -321,7 +321,7 @@ final class GatewayFixture implements AutoCloseable {
 
         @Override
         public void onChange(Runnable listener) {
-            // Nobody asks.
+            // Not used by the tests.
         }
     }
 }

@@ -36,7 +36,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// HTTP/2 and gRPC, by gRPC's own client and server.
+/// Tests HTTP/2 and gRPC proxying with the official gRPC client and server.
 class GrpcProxyingTest {
 
     private static final MethodDescriptor.Marshaller<String> TEXT =

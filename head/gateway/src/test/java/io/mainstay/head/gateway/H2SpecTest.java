@@ -11,15 +11,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The published cases for servers of HTTP/2, strict ones included: `-Dmainstay.h2spec=` names the
-/// program `h2spec`, which no package has; its source builds with Go. [Http2ProtocolErrorsTest] has
-/// what it found, and runs everywhere.
+/// Runs the h2spec conformance suite, including its strict cases. `-Dmainstay.h2spec=` gives the
+/// path of `h2spec`, which is not packaged and builds from source with Go.
+/// [Http2ProtocolErrorsTest] covers the bugs that it found, and runs everywhere.
 ///
-/// | case that does not pass | why |
+/// | failing case | reason |
 /// |---|---|
-/// | invalid connection preface | the port speaks HTTP/1.1, too: it answers 400 in that, and closes |
+/// | invalid connection preface | the port also serves HTTP/1.1, so it responds with 400 and closes |
 /// | headers on a stream that has ended | the codec resets it as a protocol error instead of a closed stream |
-/// | headers on a closed stream, or on one with a lower number | the codec resets that stream and lets the connection live |
+/// | headers on a closed stream, or on one with a lower id | the codec resets that stream and keeps the connection open |
 @EnabledIfSystemProperty(named = "mainstay.h2spec", matches = ".+")
 class H2SpecTest {
 

@@ -15,7 +15,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/// Requests over HTTP/2 that break its rules, frame by frame: the stream ends with the code that RFC 9113 has for it, and no service takes them for whole ones.
+/// Sends invalid HTTP/2 requests frame by frame. The stream must end with the error code from RFC
+/// 9113, and no service may receive them as complete requests.
 class Http2ProtocolErrorsTest {
 
     private static final int DATA = 0;
@@ -28,7 +29,7 @@ class Http2ProtocolErrorsTest {
     private static final int PROTOCOL_ERROR = 1;
     private static final int STREAM_CLOSED = 5;
 
-    /// Instead of a code: the stream had an answer.
+    /// Used in place of an error code when the stream received a response.
     private static final int RESPONDED = -1;
 
     private static final String[] POST = {":method", "POST", ":scheme", "http", ":path", "/x"};
@@ -76,7 +77,7 @@ class Http2ProtocolErrorsTest {
         out.flush();
     }
 
-    /// @param fields names and values in turns; `:authority` is added to those of a head
+    /// @param fields alternating names and values; `:authority` is added to request headers
     private void headers(int flags, int stream, String... fields) throws IOException {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         for (int i = 0; i < fields.length; i += 2) {
@@ -92,7 +93,7 @@ class Http2ProtocolErrorsTest {
         to.writeBytes(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /// @return error code that the stream ended with, or [#RESPONDED]
+    /// @return the error code that ended the stream, or [#RESPONDED]
     private int awaitStreamEnd(int stream) throws IOException {
         while (true) {
             int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
@@ -149,7 +150,7 @@ class Http2ProtocolErrorsTest {
         headers(END_STREAM, 5, "more", "1");
         assertThat(awaitStreamEnd(5)).isEqualTo(RESPONDED);
 
-        // Nobody waits for its body: the answer comes before it.
+        // No route needs the body, so the response is sent before it arrives.
         headers(0, 7, ":method", "POST", ":scheme", "http", ":path", "/none", "host", "a");
         assertThat(awaitStreamEnd(7)).isEqualTo(RESPONDED);
         headers(END_STREAM, 7, "more", "1");
@@ -168,7 +169,7 @@ class Http2ProtocolErrorsTest {
     void framesAfterEndOfStreamAreRejected() throws IOException {
         headers(END_STREAM, 1, with("host", "a"));
         frame(DATA, END_STREAM, 1, new byte[1]);
-        // Its answer may have been quicker.
+        // The response may have arrived first.
         assertThat(awaitStreamEnd(1)).isIn(STREAM_CLOSED, RESPONDED);
         headers(END_STREAM, 3, with("host", "a"));
         assertThat(awaitStreamEnd(3)).isEqualTo(RESPONDED);

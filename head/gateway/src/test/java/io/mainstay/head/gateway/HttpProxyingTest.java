@@ -31,7 +31,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 
-/// Requests and answers of every shape, there and back.
+/// Tests that requests and responses of every shape pass through the gateway.
 class HttpProxyingTest {
 
     @TempDir Path directory;
@@ -139,7 +139,8 @@ class HttpProxyingTest {
         gateway.route("all", echo.url());
         int posts = 0;
         try (Socket socket = gateway.connect()) {
-            // The second one finds a connection to the service, the third one waits behind another.
+            // The second request reuses an upstream connection, and the third is pipelined behind
+            // another.
             for (String before : List.of("", "", "GET /b HTTP/1.1\r\nHost: a\r\n\r\n")) {
                 ScriptedService.write(
                         socket.getOutputStream(),
@@ -252,7 +253,7 @@ class HttpProxyingTest {
         try {
             client.getOutputStream().write(bytes);
         } catch (IOException ended) {
-            // The reader fails then.
+            // The reading side reports the failure.
         }
     }
 
@@ -285,7 +286,7 @@ class HttpProxyingTest {
 
     @Test
     void rateLimitIsReportedBeforeAndAfterItIsReached() throws Exception {
-        // Two at once and one a minute, longer than any pause.
+        // A burst of two, then one per minute, which is longer than any pause in the test.
         LinkedHashMap<String, String> limit =
                 new LinkedHashMap<>(
                         Map.of(

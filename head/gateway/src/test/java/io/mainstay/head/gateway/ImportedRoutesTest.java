@@ -58,7 +58,7 @@ class ImportedRoutesTest {
         b.close();
     }
 
-    /// Returns the notes.
+    /// Imports a route file and returns the import notes.
     private String load(String name, String text) {
         ReadResult reading =
                 RouteFileReader.read(

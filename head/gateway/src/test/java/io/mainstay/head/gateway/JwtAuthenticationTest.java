@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 
-/// Signed tokens, with keys that an issuer on loopback gives.
+/// Tests signed tokens, with keys served by an issuer on loopback.
 class JwtAuthenticationTest {
 
     private static final Base64.Encoder TEXT = Base64.getUrlEncoder().withoutPadding();

@@ -17,7 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/// Services that are slow, and callers who give up: places, second instances, ranks, and time that travels along.
+/// Tests slow services and callers that time out: bulkheads, hedging, load shedding and deadline
+/// propagation.
 class OverloadTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -26,7 +27,7 @@ class OverloadTest {
     private GatewayFixture gateway;
     private final List<ScriptedService> services = new ArrayList<>();
 
-    /// Lets slow answers go on.
+    /// Releases the slow responses.
     private final CountDownLatch release = new CountDownLatch(1);
 
     @BeforeEach
@@ -87,7 +88,7 @@ class OverloadTest {
         try (Socket first = send("/slow")) {
             Awaitility.await().atMost(TIMEOUT).until(() -> slow.heads().size() == 1);
             try (Socket second = send("/slow")) {
-                // One is with the service, one waits for its place.
+                // One request is at the service, and one is queued in the bulkhead.
                 Awaitility.await().atMost(TIMEOUT).until(() -> gateway.inFlight("slow") == 2);
                 assertThat(get("/slow")).startsWith("HTTP/1.1 503").contains("bulkhead-full");
                 assertThat(get("/other")).endsWith("other");

@@ -7,7 +7,8 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Ports of loopback that refuse connections, and that the system gives to nobody else while this JVM lives. A server that binds with `SO_REUSEADDR`, as all do, may listen there.
+/// Reserves loopback ports that refuse connections and that the OS does not reassign while this JVM
+/// runs. A server that binds with `SO_REUSEADDR`, as all do, can still listen on one.
 final class ReservedLoopbackPorts {
     private static final Set<Socket> SOCKETS = ConcurrentHashMap.newKeySet();
 

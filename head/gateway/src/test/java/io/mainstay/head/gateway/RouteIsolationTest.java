@@ -16,8 +16,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// A service gets only what the route's filters let pass, and a caller only its own responses.
-/// The service responds with the path and the `X-User` header that it received.
+/// Checks that a service receives only what the route's filters allow, and a caller only its own
+/// responses. The service responds with the path and the `X-User` header that it received.
 class RouteIsolationTest {
 
     private static final String COMMON =

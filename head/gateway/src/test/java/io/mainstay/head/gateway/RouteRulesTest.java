@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What a route lets in, where the gateway decides that alone.
+/// Tests the admission decisions that the gateway makes without a service.
 class RouteRulesTest {
 
     @TempDir Path directory;
@@ -68,7 +68,7 @@ class RouteRulesTest {
                 new TreeMap<>());
     }
 
-    /// The fixture's owner of shared limits never answers.
+    /// The fixture's store for shared limits is always unreachable.
     @Test
     void sharedLimitAppliesItsFallbackWhileItsStoreIsUnreachable() throws IOException {
         gateway.routes(
@@ -79,7 +79,7 @@ class RouteRulesTest {
         assertThat(get("/deny")).startsWith("HTTP/1.1 429 ").contains("rate-limit");
         for (int i = 0; i < 3; i++) {
             assertThat(get("/allow")).startsWith("HTTP/1.1 200 ");
-            // One a minute, as this node counts.
+            // One per minute, counted locally on this node.
             assertThat(get("/local")).startsWith(i == 0 ? "HTTP/1.1 200 " : "HTTP/1.1 429 ");
         }
     }

@@ -12,13 +12,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A service on loopback that answers with the bytes of a test.
+/// A service on loopback that responds with bytes scripted by the test.
 final class ScriptedService implements AutoCloseable {
 
-    /// What happens with one request.
+    /// Handles one request.
     interface Script {
 
-        /// @param number of the request on its connection, from 1 on
+        /// @param number the request's number on its connection, starting at 1
         /// @param out flushed afterwards
         /// @return whether the connection stays open
         boolean respond(String head, int number, InputStream in, OutputStream out) throws Exception;
@@ -38,7 +38,7 @@ final class ScriptedService implements AutoCloseable {
         Thread.ofVirtual().start(this::accept);
     }
 
-    /// Answers each request with what it was: its first line and its body.
+    /// Returns a service that echoes each request's first line and body.
     static ScriptedService echo() throws IOException {
         return new ScriptedService(
                 (head, _, in, out) -> {
@@ -82,7 +82,7 @@ final class ScriptedService implements AutoCloseable {
         return "http://127.0.0.1:" + port();
     }
 
-    /// Heads of the requests that came, up to [#MAX_HEADS].
+    /// Returns the heads of the received requests, up to [#MAX_HEADS].
     List<String> heads() {
         return List.copyOf(heads);
     }
@@ -121,7 +121,7 @@ final class ScriptedService implements AutoCloseable {
                 }
             }
         } catch (Exception ended) {
-            // The test looks at the other side.
+            // The test asserts on the client side.
         } finally {
             sockets.remove(socket);
         }

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/// Services that refuse, hang, cut, and say nonsense.
+/// Tests services that refuse connections, hang, disconnect or send invalid responses.
 class ServiceFaultsTest {
 
     private static final String GET = "GET /x HTTP/1.1\r\nHost: a\r\n\r\n";

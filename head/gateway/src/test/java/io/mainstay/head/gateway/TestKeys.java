@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/// Keys with certificates that vouch for themselves, made with the JDK's `keytool`.
+/// Generates keys and self-signed certificates with the JDK's `keytool`.
 final class TestKeys {
 
     private static final String PASSWORD = "changeit";
 
     private final Path directory;
 
-    /// @param directory gets all files
+    /// @param directory receives all files
     TestKeys(Path directory) {
         this.directory = directory;
     }
@@ -41,7 +41,7 @@ final class TestKeys {
         assertThat(made.waitFor()).as(Files.readString(told)).isZero();
     }
 
-    /// A new pair, in `NAME.crt` and `NAME.key`.
+    /// Generates a key pair in `NAME.crt` and `NAME.key`.
     X509Certificate generate(String name)
             throws IOException, InterruptedException, GeneralSecurityException {
         keytool("-genkeypair", "-alias", name, "-keyalg", "EC", "-dname", "CN=" + name);
@@ -62,7 +62,7 @@ final class TestKeys {
         return directory.resolve(name + ".key");
     }
 
-    /// All of them.
+    /// Returns a key store with all generated keys.
     KeyStore store() throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(directory.resolve("keys"))) {
@@ -71,7 +71,7 @@ final class TestKeys {
         return store;
     }
 
-    /// Writes a list of what `issuer` has revoked.
+    /// Writes a CRL in which `issuer` revokes the serial number.
     void revoke(String issuer, String serial, Path list) throws IOException, InterruptedException {
         keytool("-gencrl", "-rfc", "-alias", issuer, "-id", serial, "-file", list.toString());
     }

@@ -10,14 +10,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// An HTTP server that others have written, on loopback. It tells what it has understood of a request in the field `X-Seen`: method and address.
+/// A third-party HTTP server on loopback. It reports the method and target that it parsed in the
+/// `X-Seen` header.
 ///
-/// @param port where it listens
+/// @param port the port it listens on
 record ThirdPartyServer(Process process, int port) implements AutoCloseable {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
-    /// Those that Debian has.
+    /// The servers that Debian packages.
     enum Kind {
         NGINX("/usr/sbin/nginx"),
         APACHE("/usr/sbin/apache2"),
@@ -99,7 +100,8 @@ record ThirdPartyServer(Process process, int port) implements AutoCloseable {
         }
     }
 
-    /// Returns when it listens. The test is skipped where there is no such program, but not in CI.
+    /// Returns once the server listens. If the program is not installed, the test is skipped,
+    /// except in CI.
     static ThirdPartyServer start(Kind kind, Path directory) throws IOException, InterruptedException {
         if (!Files.exists(kind.program)) {
             Assumptions.assumeTrue(

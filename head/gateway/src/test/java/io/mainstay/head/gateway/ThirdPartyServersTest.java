@@ -14,13 +14,16 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Requests that are odd and have one meaning (RFC 9110, RFC 9112) have the same one for the gateway and for the servers behind it; those that have two are not passed on.
-/// Whoever understood a body's end differently would take its rest for a request, and each later answer would be the one before.
+/// Checks that unusual but unambiguous requests (RFC 9110, RFC 9112) mean the same to the gateway
+/// and to the servers behind it, and that ambiguous ones are not forwarded.
+///
+/// A server that disagreed about the end of a body would parse the rest as a request. Every later
+/// response would then belong to the previous request.
 class ThirdPartyServersTest {
 
     private static final Pattern SEEN = Pattern.compile("(?i)x-seen: (\\S+ \\S+)");
 
-    /// Each is for `/N`, N its place.
+    /// Each request targets `/N`, where N is its index.
     private static final List<String> UNUSUAL =
             List.of(
                     "GET /%d HTTP/1.1\r\nHost: a\r\nContent-Length: 33\r\n\r\nGET /hidden HTTP/1.1\r\nHost: a\r\n\r\n",
@@ -41,7 +44,7 @@ class ThirdPartyServersTest {
         client.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /// The answer that counts: one may say before that the body may come.
+    /// Reads the final response, skipping a `100 Continue`.
     private static String readFinalResponse(Socket client) throws Exception {
         String response = GatewayFixture.read(client, 1);
         return response.startsWith("HTTP/1.1 100 ") ? GatewayFixture.read(client, 1) : response;
@@ -66,7 +69,7 @@ class ThirdPartyServersTest {
                     send(client, request);
                     understood.add(seen(readFinalResponse(client)).replaceAll("\\?.*", ""));
                     meant.add(request.substring(0, request.indexOf(' ')) + " /" + i);
-                    // Whoever is next on the same connections gets its own answer.
+                    // The next requests on the same connections must get their own responses.
                     for (int next = 0; next < 3; next++) {
                         send(client, "GET /next" + next + " HTTP/1.1\r\nHost: a\r\n\r\n");
                         assertThat(seen(readFinalResponse(client))).as(request).isEqualTo("GET /next" + next);

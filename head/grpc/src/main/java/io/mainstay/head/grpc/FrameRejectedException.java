@@ -2,7 +2,7 @@ package io.mainstay.head.grpc;
 
 import io.grpc.Status;
 
-/// A frame that ends its stream.
+/// Thrown when a frame is rejected. Closes the stream with a gRPC status.
 final class FrameRejectedException extends Exception {
     private static final long serialVersionUID = 1L;
 

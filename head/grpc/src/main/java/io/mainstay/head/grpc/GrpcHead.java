@@ -30,12 +30,13 @@ import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLException;
 
-/// The streaming protocol on one port. Stop it before the registry.
+/// Serves the streaming registry protocol on one port. Stop it before the registry.
 public final class GrpcHead implements Head {
 
     private static final Logger LOG = LoggerFactory.getLogger(GrpcHead.class);
 
-    /// Tells of each connection that failed, with a stack trace. Held here, as its settings go with it otherwise.
+    /// The gRPC logger that reports each failed connection with a stack trace. The strong reference
+    /// keeps its filter from being garbage collected.
     private static final java.util.logging.Logger TRANSPORT_LOG =
             java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
 
@@ -54,7 +55,7 @@ public final class GrpcHead implements Head {
 
     private static final Duration TICK = Duration.ofMillis(100);
 
-    /// A connection that says nothing is asked whether it is there, so that a half-open one does not stay.
+    /// Idle connections are pinged at this interval, so that half-open ones get closed.
     private static final long PING_SECONDS = 20;
 
     private static final long CLOSE_SECONDS = 2;
@@ -71,10 +72,11 @@ public final class GrpcHead implements Head {
         this.openStreams = openStreams;
     }
 
-    /// Listens; returns when clients are served.
+    /// Binds the port, and returns once clients can connect.
     ///
-    /// @param sessions ticked from here
-    /// @throws PortUnavailableException with a sentence for people; also if certificate or key cannot be used
+    /// @param sessions the head calls its `tick`
+    /// @throws PortUnavailableException with a user-facing message; also if the certificate or key
+    ///     is unusable
     public static GrpcHead start(
             GrpcHeadConfig config,
             ServiceRegistry registry,
@@ -151,17 +153,17 @@ public final class GrpcHead implements Head {
         return List.of(new Endpoint("grpc", scheme, config.host(), port()));
     }
 
-    /// The port that is listened on.
+    /// Returns the bound port.
     public int port() {
         return server.getPort();
     }
 
-    /// Streams that are open now.
+    /// Returns the number of open streams.
     public int streams() {
         return openStreams.count();
     }
 
-    /// Takes no more streams and ends those there are. Idempotent.
+    /// Stops accepting streams and closes the open ones. Idempotent.
     @Override
     public void close() {
         ticker.close();

@@ -4,12 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 
-/// Where the gRPC head listens.
+/// The configuration of the gRPC listener.
 ///
-/// @param port 0: a free one
-/// @param certificate PEM file with the chain, with `key` (PKCS #8): TLS; both or neither
-/// @param clusterId what revisions belong to
-/// @param nodeId for people
+/// @param port 0 picks a free port
+/// @param certificate PEM file with the certificate chain; enables TLS together with `key` (PKCS
+///     #8). Set both or neither
+/// @param clusterId the cluster that revisions refer to
+/// @param nodeId for display
 public record GrpcHeadConfig(
         String host,
         int port,

@@ -16,12 +16,12 @@ import io.mainstay.registry.session.RegistrySessionManager;
 import java.io.IOException;
 import java.util.List;
 
-/// The streaming protocol, as a part of the node.
+/// Plugs the streaming registry protocol into the node.
 public final class GrpcHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT = new HeadPort("grpc", 8701, "the streaming client");
 
-    /// Streaming clients of a node, those in their grace included.
+    /// Maximum streaming clients per node, including those in their grace period.
     private static final int MAX_SESSIONS = 50_000;
 
     @Override

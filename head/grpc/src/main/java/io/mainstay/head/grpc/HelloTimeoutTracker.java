@@ -4,7 +4,7 @@ import io.mainstay.platform.Clock;
 
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Streams that have not said hello. Thread-safe.
+/// Tracks the streams that have not completed their Hello. Thread-safe.
 final class HelloTimeoutTracker {
 
     private final Clock clock;
@@ -22,7 +22,7 @@ final class HelloTimeoutTracker {
         openedAt.remove(stream);
     }
 
-    /// Ends those that took too long.
+    /// Closes the streams whose Hello timed out.
     void tick() {
         long now = clock.nanoTime();
         openedAt.forEach(

@@ -3,7 +3,7 @@ package io.mainstay.head.grpc;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Streams that were let in. Thread-safe.
+/// The set of authenticated streams. Thread-safe.
 final class OpenRegistryStreams {
 
     private final Set<RegistryStream> streams = ConcurrentHashMap.newKeySet();
@@ -20,7 +20,8 @@ final class OpenRegistryStreams {
         return streams.size();
     }
 
-    /// Has each ask whether it would be let in again, which is the comparison of a number unless users have changed.
+    /// Rechecks the credentials of every stream. Unless users have changed, that only compares a
+    /// revision number.
     void tick() {
         streams.forEach(RegistryStream::reauthenticate);
     }

@@ -23,10 +23,10 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Between the protocol's messages and the registry's records.
+/// Converts between the protocol's protobuf messages and the registry's records.
 final class RegistryFrameMapper {
 
-    /// The answer to a beat that asks for one.
+    /// The response to a heartbeat that requests one.
     static final byte[] HEARTBEAT =
             ServerFrame.newBuilder().setBeat(Beat.getDefaultInstance()).build().toByteArray();
 
@@ -34,7 +34,8 @@ final class RegistryFrameMapper {
 
     private RegistryFrameMapper() {}
 
-    /// What the owner of `session` wants registered. Its holder is the client, its lease the session's.
+    /// Converts a requested instance to a registration, with the session's client as its holder and
+    /// the session's lease terms.
     static InstanceRegistration registration(RegistrySession session, Instance requested) {
         SortedMap<String, String> noAttributes = Collections.emptySortedMap();
         String host = requested.getHost();
@@ -86,7 +87,7 @@ final class RegistryFrameMapper {
         };
     }
 
-    /// The bytes of an update, the same for everybody who gets this delta.
+    /// Encodes an update. All subscribers that get this delta share the bytes.
     static byte[] update(ServiceDelta delta) {
         Update.Builder update =
                 Update.newBuilder()

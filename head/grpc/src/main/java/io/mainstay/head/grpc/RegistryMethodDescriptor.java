@@ -10,7 +10,8 @@ import io.mainstay.registry.v1.ClientFrame;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 
-/// `mainstay.registry.v1.Registry/Connect`. What goes out are bytes that were encoded once, perhaps for many streams.
+/// The descriptor of `mainstay.registry.v1.Registry/Connect`. Responses are pre-encoded bytes,
+/// which many streams may share.
 final class RegistryMethodDescriptor {
 
     static final String SERVICE = "mainstay.registry.v1.Registry";

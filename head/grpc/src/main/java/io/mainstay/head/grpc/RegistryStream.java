@@ -39,10 +39,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// One stream of one client process: a session's connection, and a subscriber of many services.
+/// The gRPC stream of one client process. It is the connection of a session, and a subscriber of
+/// any number of services.
 ///
-/// Frames come one at a time: the next is asked for when the last one was taken, and during the check of credentials none is. The
-/// call's end, for whatever reason, leaves the session to its grace.
+/// Frames are handled one at a time: the next is requested after the previous one is handled, and
+/// none while credentials are being checked. When the call ends, for any reason, the session enters
+/// its grace period.
 final class RegistryStream extends ServerCall.Listener<ClientFrame> implements RegistrySessionConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(RegistryStream.class);
@@ -50,10 +52,10 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
     static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    /// What all streams of a head share.
+    /// The state shared by all streams of a head.
     ///
-    /// @param pendingHellos streams that have not said hello
-    /// @param openStreams those that were let in
+    /// @param pendingHellos streams that have not completed their Hello
+    /// @param openStreams authenticated streams
     record Context(
             GrpcHeadConfig config,
             ServiceRegistry registry,
@@ -73,7 +75,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
     private boolean sameCluster;
     private String clientName = "a client";
 
-    /// Guarded by this: the call takes no two messages at a time, and none after its end.
+    /// Guarded by this, because the call accepts neither concurrent messages nor messages after it
+    /// is closed.
     private boolean closed;
 
     RegistryStream(Context context, ServerCall<ClientFrame, byte[]> call, Metadata headers) {
@@ -248,11 +251,12 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
             return;
         }
         Hello hello = frame.getHello();
-        // No further frame is asked for until this is decided.
+        // No further frame is requested until authentication completes.
         authorizer.authenticate(verdict -> onAuthenticated(hello, verdict));
     }
 
-    /// On the event loop, or on the thread that hashed the password: nothing else runs for this stream then.
+    /// Runs on the event loop or on the thread that hashed the password. Nothing else runs for this
+    /// stream at that time.
     private void onAuthenticated(Hello hello, AuthResult verdict) {
         switch (verdict) {
             case AuthResult.Granted(ClientPrincipal principal) -> {
@@ -289,7 +293,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         sameCluster = hello.getClusterId().equals(context.config().clusterId());
         clientName = validated.displayName();
         RegistrySession resumed =
-                // Whoever may register no more gets nothing back that would be renewed.
+                // A user that may no longer register must not resume a session, which would renew
+                // its instances.
                 hello.hasResume() && mayRegister
                         ? context.sessions()
                                 .resume(
@@ -321,8 +326,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         context.pendingHellos().remove(this);
         context.openStreams().add(this);
         if (isClosed()) {
-            // The client left while its password was hashed: its end was told before there was a
-            // session.
+            // The client disconnected while its password was being hashed, so the cleanup ran
+            // before the session existed.
             cleanUp();
             return;
         }
@@ -342,7 +347,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
                                         .setGraceMs(opened.terms().graceMs()))
                         .build()
                         .toByteArray());
-        // The connection came back in its grace, but the lease had ended by then.
+        // The client reconnected within the grace period, but the lease had already expired.
         if (!lost.isEmpty()) {
             send(RegistryFrameMapper.lost(lost));
         }
@@ -357,7 +362,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
                 .formatted(principal.displayName(), principal.role());
     }
 
-    /// Ends the stream if its user would not be let in any more, or may register no more. The head's ticker calls it.
+    /// Closes the stream if its user has lost access or the permission to register. Called by the
+    /// head's ticker.
     void reauthenticate() {
         authorizer.reauthenticateIfChanged(
                 verdict -> {
@@ -367,7 +373,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
                                 close(
                                         Status.UNAUTHENTICATED.withDescription(
                                                 "The credentials of this stream are no longer valid."));
-                        // The next tick asks again.
+                        // The next tick retries.
                         case AuthResult.NeedsFullCheck unsure -> {}
                         case AuthResult.Unavailable unavailable -> {}
                     }
@@ -400,7 +406,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         subscriptions.values().forEach(PushSubscription::onReady);
     }
 
-    /// The client has said all it will say: it goes.
+    /// The client has finished sending and is disconnecting.
     @Override
     public void onHalfClose() {
         close(Status.OK);
@@ -436,7 +442,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         close(Status.ABORTED.withDescription("The client resumed its session on another connection."));
     }
 
-    /// Ends a stream that has not said hello in time.
+    /// Closes a stream that did not send Hello in time.
     void onHelloTimeout() {
         close(
                 Status.DEADLINE_EXCEEDED.withDescription(
@@ -464,7 +470,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         }
     }
 
-    /// This stream as a subscriber of one service.
+    /// Adapts this stream as a subscriber of one service.
     private final class StreamSubscriber implements PushSubscriber {
         @Override
         public boolean isReady() {

@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 import java.net.SocketAddress;
 import java.util.function.Consumer;
 
-/// Whether the credentials of one stream are good, asked when it says hello and again when users have changed since. It keeps
-/// the credentials, because a password that was changed can be told by asking only.
+/// Checks the credentials of one stream, at its Hello and again whenever users have changed. It
+/// keeps the credentials, because a password change can be detected only by checking them again.
 final class RegistryStreamAuthorizer {
 
     private final Authenticator authenticator;
     private final @Nullable AuthCredentials credentials;
     private final @Nullable SocketAddress remote;
 
-    /// The users' revision that the last verdict is of.
+    /// The revision of the users that the last result is based on.
     private volatile long checkedRevision;
 
     private volatile boolean checking;
@@ -40,7 +40,7 @@ final class RegistryStreamAuthorizer {
         };
     }
 
-    /// Whether the stream is somebody's business at all.
+    /// Returns whether the user's role may use the registry at all.
     static boolean mayConnect(ClientPrincipal principal) {
         return switch (principal.role()) {
             case ADMIN, OPERATOR, SERVICE, VIEWER -> true;
@@ -48,9 +48,9 @@ final class RegistryStreamAuthorizer {
         };
     }
 
-    /// @param callback called once, at once or on the thread that hashed the password
+    /// @param callback called once, either immediately or on the thread that hashed the password
     void authenticate(Consumer<AuthResult> callback) {
-        // Read first: a change that comes now is asked for again.
+        // Read the revision first, so that a concurrent change triggers another check.
         long revision = authenticator.revision();
         checking = true;
         if (!authenticator.isRequired()) {
@@ -76,7 +76,7 @@ final class RegistryStreamAuthorizer {
         switch (verdict) {
             case AuthResult.Granted granted -> checkedRevision = revision;
             case AuthResult.Denied denied -> checkedRevision = revision;
-            // Nothing was learned.
+            // Inconclusive: keep the old revision.
             case AuthResult.NeedsFullCheck unsure -> {}
             case AuthResult.Unavailable unavailable -> {}
         }
@@ -84,7 +84,8 @@ final class RegistryStreamAuthorizer {
         callback.accept(verdict);
     }
 
-    /// Asks if users have changed since the last verdict. One thread only.
+    /// Checks the credentials again if users have changed since the last result. Must be called
+    /// from a single thread.
     void reauthenticateIfChanged(Consumer<AuthResult> callback) {
         if (!checking && checkedRevision != authenticator.revision()) {
             authenticate(callback);

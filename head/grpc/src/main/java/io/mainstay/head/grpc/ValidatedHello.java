@@ -7,7 +7,7 @@ import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.session.RegistrySessionTerms;
 import io.mainstay.registry.v1.Hello;
 
-/// A Hello whose fields were checked and whose defaults were filled in.
+/// A Hello frame with its fields validated and its defaults filled in.
 record ValidatedHello(String clientId, String displayName, String namespace, RegistrySessionTerms terms) {
 
     private static final int MAX_INTERVAL_MS = 3_600_000;
@@ -68,7 +68,7 @@ record ValidatedHello(String clientId, String displayName, String namespace, Reg
         return value;
     }
 
-    /// @param value unsigned on the wire, so a huge one is negative here
+    /// @param value unsigned on the wire, so a very large value is negative here
     private static int requireRange(String name, int value, int min, int max) throws FrameRejectedException {
         if (value < min || value > max) {
             throw new FrameRejectedException(

@@ -1,10 +1,12 @@
-/// The registry over one long connection, for clients that want to be told: `mainstay.registry.v1` on gRPC.
+/// The streaming registry protocol, `mainstay.registry.v1` over gRPC, for clients that want changes
+/// pushed over one long-lived connection.
 ///
 /// ```
-/// RegistryStream (one call) ⇄ Session (leases), Subscription (pushes)      bytes: Frames
+/// RegistryStream (one call) ⇄ RegistrySession (leases), PushSubscription (pushes)
+/// encoding: RegistryFrameMapper
 /// ```
-/// A stream is handled on its connection's event loop, one frame at a time; what others have to tell it is sent under its lock. Start
-/// with [RegistryStream].
+/// A stream is handled on its connection's event loop, one frame at a time. Other threads send to
+/// it under its lock. Start with [RegistryStream].
 @NullMarked
 package io.mainstay.head.grpc;
 

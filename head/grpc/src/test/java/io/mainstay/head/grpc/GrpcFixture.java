@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// The gRPC head over real domains, raft groups and a real disk, on a free port of loopback.
+/// The gRPC head on a free loopback port, with real domains, raft groups and disk.
 final class GrpcFixture implements AutoCloseable {
 
     static final int MAX_SESSIONS = 50;

@@ -32,7 +32,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// One stream as grpc-java makes it, and a copy of what it subscribes to.
+/// A test client with one grpc-java stream and a local cache of the instances that it subscribes
+/// to.
 final class GrpcRegistryTestClient implements AutoCloseable {
 
     private static final MethodDescriptor<ClientFrame, ServerFrame> CONNECT =
@@ -56,8 +57,8 @@ final class GrpcRegistryTestClient implements AutoCloseable {
         this(port, "", true);
     }
 
-    /// @param authorization value of the metadata; empty: none
-    /// @param autoRead false: a client that does not read until [#read] is called
+    /// @param authorization value of the `authorization` metadata; empty for none
+    /// @param autoRead if false, the client does not read until [#read] is called
     GrpcRegistryTestClient(int port, String authorization, boolean autoRead) {
         this.autoRead = autoRead;
         channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
@@ -95,7 +96,8 @@ final class GrpcRegistryTestClient implements AutoCloseable {
 
     Welcome hello(Hello.Builder hello) throws Exception {
         if (hello.getLeaseMs() == 0) {
-            // It does not beat by itself, and the test may take a while.
+            // Use a long lease: this client sends no automatic heartbeats, and the test may take a
+            // while.
             hello.setLeaseMs(600_000);
         }
         send(ClientFrame.newBuilder().setHello(hello));
@@ -157,7 +159,7 @@ final class GrpcRegistryTestClient implements AutoCloseable {
                                                 .putMetadata("version", "1")));
     }
 
-    /// Whether such a frame has come and was not taken.
+    /// Returns whether a matching frame was received and not yet consumed.
     boolean hasPending(Predicate<ServerFrame> kind) {
         return frames.stream().anyMatch(kind);
     }
@@ -171,7 +173,7 @@ final class GrpcRegistryTestClient implements AutoCloseable {
                                         .setKnownRevision(known)));
     }
 
-    /// Takes the next update into the copy.
+    /// Applies the next update to the cache.
     Update update() throws Exception {
         Update update = next(ServerFrame::hasUpdate, ServerFrame::getUpdate);
         if (update.getToRevision() < revision) {
@@ -190,7 +192,7 @@ final class GrpcRegistryTestClient implements AutoCloseable {
         return update;
     }
 
-    /// Takes updates until the copy is as wanted.
+    /// Applies updates until the cache meets the condition.
     void awaitInstances(Predicate<TreeMap<String, Instance>> condition) throws Exception {
         while (!condition.test(instances)) {
             update();
@@ -199,7 +201,7 @@ final class GrpcRegistryTestClient implements AutoCloseable {
 
     <T> T next(Predicate<ServerFrame> condition, Function<ServerFrame, T> part) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        // Of other kinds than this test waits for now.
+        // Frames of other types than the one that the test is waiting for.
         Deque<ServerFrame> others = new ArrayDeque<>();
         try {
             while (true) {
@@ -222,12 +224,12 @@ final class GrpcRegistryTestClient implements AutoCloseable {
         return ended.get(60, TimeUnit.SECONDS);
     }
 
-    /// Ends the stream as a process does that goes in order.
+    /// Closes the stream gracefully, as a process does on a clean shutdown.
     void halfClose() {
         call.halfClose();
     }
 
-    /// As the end of the process: the connection is closed with no word.
+    /// Closes the connection abruptly, as a process exit does.
     @Override
     public void close() throws Exception {
         channel.shutdownNow();

@@ -291,10 +291,10 @@ class RegistryStreamTest {
             watcher.awaitInstances(all -> all.containsKey("a"));
             assertThat(watcher.instances).containsOnlyKeys("a");
             assertThat(watcher.instances.get("a").getLabelsMap()).containsEntry("colour", "red");
-            // It is of another colour now, so it is gone for who wants red.
+            // The instance now has another colour, so subscribers that select red see it removed.
             owner.register("orders", "a", "a", Map.of("colour", "blue"));
             watcher.awaitInstances(all -> all.isEmpty());
-            // Metadata counts where there is no label.
+            // Metadata is matched if there is no such label.
             other.hello("other");
             other.select("orders", 0, Selector.newBuilder().putLabels("version", "1"));
             other.awaitInstances(all -> all.size() == 3);
@@ -424,13 +424,13 @@ class RegistryStreamTest {
             assertClosedWith(reader, Status.Code.PERMISSION_DENIED, "now has read-only access");
             applyChange(done -> node.access.removeToken("steady", "ci", done));
             assertClosedWith(byToken, Status.Code.UNAUTHENTICATED, "no longer valid");
-            // What it may do no more does not come back with its session.
+            // Resuming the session does not restore the permission to register.
             try (GrpcRegistryTestClient again = as("reader")) {
                 Hello.Builder hello =
                         Hello.newBuilder().setClientId("reader").setResume(reading.getSession());
                 assertThat(again.hello(hello).getResumed()).isFalse();
             }
-            // Whoever is not meant goes on.
+            // Streams of other users are unaffected.
             assertThat(steady.register("orders", "s").getCode()).isEqualTo(Result.Code.DONE);
         }
     }
@@ -504,7 +504,7 @@ class RegistryStreamTest {
                     });
             try (GrpcRegistryTestClient large = client()) {
                 large.send(frame(Hello.newBuilder().setClientId("x".repeat(600_000))));
-                // The library refuses it before this head sees it.
+                // The gRPC library rejects the frame before the head sees it.
                 assertThat(large.status().getCode())
                         .isIn(Status.Code.RESOURCE_EXHAUSTED, Status.Code.CANCELLED);
             }

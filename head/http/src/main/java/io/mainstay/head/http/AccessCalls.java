@@ -21,7 +21,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// `/api/v1/access`: what is open to whom, who uses what is open, and the call that closes a port by its name.
+/// `/api/v1/access`: shows which ports require authentication and which clients use the open ones,
+/// and closes or opens a port by name. A closed port requires credentials.
 final class AccessCalls {
 
     private static final int BODY_BYTES = 4 << 10;
@@ -30,7 +31,7 @@ final class AccessCalls {
     private static final String MESSAGING = "messaging";
     static final String USERS = "users";
 
-    /// Heads that ask for credentials as soon as there are users, and are not closed by name.
+    /// Heads that require credentials as soon as any user exists, and cannot be closed by name.
     static final List<String> HEADS_CLOSED_BY_USERS = List.of("kafka", "dtm", "dtm-grpc", "seata");
 
     static final String ANY_LOCAL_CLIENT = "everybody on this machine";
@@ -47,17 +48,18 @@ final class AccessCalls {
                 new AdminRoute(HttpMethod.PUT, PATH, AdminPermission.ADMINISTER, this::update));
     }
 
-    /// Whether a port asks for credentials: beyond loopback each does, whatever was said, and this one behind a proxy, which makes everybody come from this
-    /// machine.
+    /// Returns whether a port requires credentials. Every port does if the node is not bound to
+    /// loopback, regardless of configuration. The HTTP port also does behind a proxy, which makes
+    /// every client appear local.
     static boolean requiresAuth(AdminServices services, AuthPort port) {
         return !services.loopback()
                 || (port == AuthPort.HTTP && services.publicUrl() != null)
                 || services.access().portPolicy().closed().contains(port);
     }
 
-    /// Who may come in where, in words, by the name of the port.
+    /// Describes who can connect to each port, keyed by port name.
     ///
-    /// @param heads addresses of those that listen, by name
+    /// @param heads the addresses of the listening heads, by name
     static Map<String, String> accessByPort(AdminServices services, @Nullable Object heads) {
         Map<String, String> accessByPort = new LinkedHashMap<>();
         for (AuthPort port : AuthPort.values()) {
@@ -86,7 +88,8 @@ final class AccessCalls {
         request.respond(200, fields);
     }
 
-    /// Who came in where nobody is asked for credentials: what they send is not looked at there, so some may have good ones.
+    /// Lists the clients of ports that do not require credentials. Those ports ignore credentials,
+    /// so some of these clients may already send valid ones.
     private List<Map<String, Object>> unauthenticatedClients(AdminRequest request) {
         Map<String, Map<String, Integer>> counts = new TreeMap<>();
         for (String namespace : services.registry().namespaces()) {
@@ -127,7 +130,7 @@ final class AccessCalls {
         counts.computeIfAbsent(port, _ -> new TreeMap<>()).merge(name, 1, Integer::sum);
     }
 
-    /// Somebody else beats for the instances of a streaming client.
+    /// An instance of a streaming client has a lease holder other than itself.
     private static AuthPort portOf(RegisteredInstance instance) {
         return instance.holder().equals(instance.key().instanceId()) ? AuthPort.EUREKA : AuthPort.GRPC;
     }
@@ -193,7 +196,8 @@ final class AccessCalls {
         return Arrays.stream(AuthPort.values()).map(AuthPort::externalName).collect(Collectors.joining(", "));
     }
 
-    /// What a new user of that kind closes, for the answer that tells of it.
+    /// Returns the open ports that creating a non-CLIENT user would close, for the response to that
+    /// request.
     static List<String> portsClosedByNewUser(AdminServices services) {
         PortAuthPolicy current = services.access().portPolicy();
         return services.loopback()

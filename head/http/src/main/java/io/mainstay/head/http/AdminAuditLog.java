@@ -5,15 +5,16 @@ import io.mainstay.head.base.ClientPrincipal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Who changed what, and what became of it: one line of the logger `audit` for each change that was asked for. Never a secret.
+/// Writes one line to the `audit` logger for each requested change: the action, the user and the
+/// outcome. Never logs secrets.
 final class AdminAuditLog {
 
     private static final Logger LOG = LoggerFactory.getLogger("audit");
 
     private AdminAuditLog() {}
 
-    /// @param action the change with the names that the client gave; control characters are
-    ///     replaced, so that no name forges a line
+    /// @param action the change, including client-supplied names; control characters are replaced,
+    ///     so that a name cannot forge a log line
     static void log(ClientPrincipal principal, String action, Object outcome) {
         if (LOG.isInfoEnabled()) {
             LOG.info(

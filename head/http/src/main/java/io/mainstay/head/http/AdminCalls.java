@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/// From a request to its call, in this order: the name it asks for ([HostHeaderCheck]), the files
-/// of the console, who it is, whether a page of another site sent it, which call it means, and
-/// whether its sender may do that ([AdminPermission]).
+/// Routes admin API requests. The steps, in order: check the `Host` header ([HostHeaderCheck]),
+/// serve console files, authenticate, reject cross-site requests, find the route, and authorize
+/// ([AdminPermission]).
 final class AdminCalls implements Handler<HttpServerRequest> {
 
-    /// Whatever it says, it says that our page sent the request.
+    /// Marks a request as sent by the console. The value is ignored.
     private static final String CONSOLE_HEADER = "X-Mainstay-Console";
 
     private static final String AUTH_REQUIRED_MESSAGE =
@@ -113,12 +113,12 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         this.routes = new RouteTable<>(all);
     }
 
-    /// Every call there is.
+    /// Returns all routes of the admin API.
     List<AdminRoute> routes() {
         return routes.routes();
     }
 
-    /// Whether somebody who was let in a while ago would be let in again.
+    /// Re-checks whether a principal that was authorized earlier can still read the namespace.
     private static boolean isStillAuthorized(ClientPrincipal principal, String namespace, AdminServices services) {
         return principal.name().isEmpty()
                 ? !AccessCalls.requiresAuth(services, AuthPort.HTTP)
@@ -174,7 +174,8 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         }
     }
 
-    /// A browser that is offered Basic asks with a window of its own; the console has its form for that, so its requests are not.
+    /// Omits the Basic challenge for console requests. It would open the browser's login dialog,
+    /// and the console has its own form.
     private static void challenge(HttpServerRequest request, int status, String message) {
         if (status == 401) {
             String accept = request.getHeader("Accept");
@@ -228,7 +229,8 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         }
     }
 
-    /// However open this port is: what another port tells users only is not told here either.
+    /// Data that another port exposes only to authenticated users requires a user here too, even if
+    /// this port is open.
     private boolean requiresUser(AdminRoute route) {
         return route.requiresUserIfAny() && services.access().isAuthRequired()
                 || route.isCoordinationRoute() && AccessCalls.requiresAuth(services, AuthPort.ZOOKEEPER);
@@ -263,8 +265,9 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         }
     }
 
-    /// A browser says where the page comes from; a tool sends no Origin. Who is let in by a cookie, which a browser sends along for whatever page, has to say
-    /// more: the header of our page, which another site's page may not set.
+    /// CSRF check. Browsers send `Origin`; other tools do not. A browser attaches the session
+    /// cookie regardless of the page, so a cookie-authenticated request without `Origin` must carry
+    /// the console's header, which a cross-site page cannot set.
     private boolean isCrossSite(HttpServerRequest request, boolean bySession) {
         String origin = request.getHeader("Origin");
         if (origin != null) {

@@ -15,7 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Field tables of messaging as JSON objects and back: integers come back as 64 bits, fractions as doubles.
+/// Converts messaging field tables to and from JSON objects. JSON integers become 64-bit integers,
+/// and fractions become doubles.
 final class AdminFieldTableJson {
 
     private static final int MAX_NAME_BYTES = 255;

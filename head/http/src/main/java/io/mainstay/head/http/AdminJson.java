@@ -14,7 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The admin API's shapes. A field that is here stays; new ones may come.
+/// Writes the admin API's JSON responses, errors and registry objects. For compatibility, fields
+/// may be added but never removed.
 final class AdminJson {
 
     private AdminJson() {}
@@ -27,7 +28,7 @@ final class AdminJson {
         return JsonResponses.toJson(value);
     }
 
-    /// @param allowed what would have been taken; empty if that is plain
+    /// @param allowed the values or actions that would be accepted; empty if obvious
     static void sendError(
             HttpServerRequest request, int status, String code, String message, String allowed) {
         send(request, status, Map.of("code", code, "message", message, "allowed", allowed));

@@ -6,21 +6,21 @@ import io.mainstay.head.base.ClientPrincipal;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/// What a call of the admin API needs, and the one table of who has it.
+/// The permission that an admin API route requires, and the roles that have it.
 enum AdminPermission {
-    /// Nothing: it tells nothing of the node, or it is where somebody says who they are.
+    /// No permission: the route reveals nothing about the node, or is used to sign in.
     OPEN,
-    /// To see everything but users; also what everybody may do with their own user.
+    /// Read everything except users. Also covers what users can do with their own account.
     READ,
-    /// To see what is in the namespace that the call names.
+    /// Read the namespace named in the request.
     READ_NAMESPACE,
-    /// To change what concerns the registry of the node, over all namespaces.
+    /// Make node-wide changes, across all namespaces.
     CHANGE,
-    /// To change what is registered in the namespace that the call names.
+    /// Change registrations in the namespace named in the request.
     CHANGE_NAMESPACE,
-    /// To hold locks and to count: what applications do.
+    /// Use locks and counters, as applications do.
     LOCK,
-    /// To see and change users.
+    /// Read and change users, and perform other ADMIN-only operations.
     ADMINISTER;
 
     boolean isGrantedTo(Role role) {
@@ -29,7 +29,7 @@ enum AdminPermission {
             case READ, READ_NAMESPACE ->
                     switch (role) {
                         case ADMIN, OPERATOR, VIEWER -> true;
-                        // Its credentials lie in the configuration of applications.
+                        // These credentials are stored in application configuration.
                         case SERVICE, CLIENT -> false;
                     };
             case CHANGE, CHANGE_NAMESPACE ->
@@ -50,7 +50,8 @@ enum AdminPermission {
         };
     }
 
-    /// Whether it holds where the call wants it: a user may be bound to namespaces, and what concerns the whole node goes by roles.
+    /// Returns whether the user has this permission in the namespace. A user can be restricted to
+    /// namespaces; node-wide permissions depend only on the role.
     boolean appliesIn(ClientPrincipal principal, String namespace) {
         return !isNamespaceScoped() || principal.canAccess(namespace);
     }
@@ -62,7 +63,7 @@ enum AdminPermission {
         };
     }
 
-    /// The roles that have it, for messages.
+    /// Returns the roles that have this permission, for error messages.
     String grantedRoles() {
         return Arrays.stream(Role.values())
                 .filter(this::isGrantedTo)

@@ -10,12 +10,13 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// A call that was found and is allowed. On the connection's event loop only.
+/// An admin API request that has been routed and authorized. Confined to the connection's event
+/// loop.
 ///
-/// @param pathParams what stands in the path where the route has names in braces, decoded
+/// @param pathParams the decoded values of the route's `{placeholders}`, in order
 record AdminRequest(HttpServerRequest http, ClientPrincipal principal, List<String> pathParams) {
 
-    /// What is done with a body after it has come.
+    /// Handles a request once its body has been read.
     interface BodyHandler {
         void run(JsonRequestBody body) throws BadRequestException;
     }
@@ -24,7 +25,7 @@ record AdminRequest(HttpServerRequest http, ClientPrincipal principal, List<Stri
         return pathParams.get(index);
     }
 
-    /// A parameter of the query, decoded.
+    /// Returns a decoded query parameter.
     String query(String name, String defaultValue) throws BadRequestException {
         try {
             return http.getParam(name, defaultValue);
@@ -34,10 +35,10 @@ record AdminRequest(HttpServerRequest http, ClientPrincipal principal, List<Stri
         }
     }
 
-    /// A number of the query.
+    /// Returns an integer query parameter.
     ///
-    /// @param defaultValue what it is if the query does not say
-    /// @throws BadRequestException if it is not 1 to `max`
+    /// @param defaultValue the result if the parameter is missing
+    /// @throws BadRequestException if the value is not between 1 and `max`
     int query(String name, int defaultValue, int max) throws BadRequestException {
         String value = query(name, "" + defaultValue);
         try {
@@ -46,17 +47,18 @@ record AdminRequest(HttpServerRequest http, ClientPrincipal principal, List<Stri
                 return number;
             }
         } catch (NumberFormatException notANumber) {
-            // Refused below, like a number out of range.
+            // Rejected below, like a number out of range.
         }
         throw new BadRequestException(name, name + " has an invalid value: '" + value + "'", "1 to " + max);
     }
 
-    /// The namespace that the call names, `default` if none.
+    /// Returns the `namespace` query parameter, or `default` if it is missing.
     String namespace() throws BadRequestException {
         return query("namespace", InstanceKey.DEFAULT_NAMESPACE);
     }
 
-    /// Whether the client wants to make something new and not to change what is there.
+    /// Returns whether the client sent `If-None-Match: *`, to create a resource but never update
+    /// one.
     boolean isCreateOnly() {
         return "*".equals(http.getHeader("If-None-Match"));
     }
@@ -83,12 +85,12 @@ record AdminRequest(HttpServerRequest http, ClientPrincipal principal, List<Stri
         AdminJson.send(http, status, value);
     }
 
-    /// @param allowed what would have been taken; empty if that is plain
+    /// @param allowed the values or actions that would be accepted; empty if obvious
     void respondError(int status, String code, String message, String allowed) {
         AdminJson.sendError(http, status, code, message, allowed);
     }
 
-    /// Brings an outcome back to the connection's event loop, from whatever thread it comes on.
+    /// Wraps a callback so that it runs on the connection's event loop, whichever thread calls it.
     <T> Consumer<T> onLoop(Consumer<T> callback) {
         Context loop = Vertx.currentContext();
         return outcome -> loop.runOnContext(ignored -> callback.accept(outcome));

@@ -3,17 +3,18 @@ package io.mainstay.head.http;
 import io.mainstay.head.web.HttpRoute;
 import io.vertx.core.http.HttpMethod;
 
-/// One call of the admin API.
+/// One admin API route: its method, path, required permission and handler.
 ///
-/// @param path as in the OpenAPI file: a part in braces stands for any one part
+/// @param path the path template as in the OpenAPI file; `{name}` matches any one segment
 record AdminRoute(HttpMethod method, String path, AdminPermission permission, RouteHandler handler) implements HttpRoute {
 
-    /// What it does.
+    /// Handles a request for the route.
     interface RouteHandler {
         void run(AdminRequest request) throws BadRequestException;
     }
 
-    /// Whether it concerns users, messaging or transactions: those are seen and changed by users only as soon as there are some, however open the port is.
+    /// Returns whether the route concerns users, messaging or transactions. Once any user exists,
+    /// these require authentication even on an open port.
     boolean requiresUserIfAny() {
         return permission == AdminPermission.ADMINISTER
                 || path.startsWith("/api/v1/messaging/")
@@ -21,12 +22,12 @@ record AdminRoute(HttpMethod method, String path, AdminPermission permission, Ro
                 || path.startsWith("/api/v1/users/");
     }
 
-    /// Whether it concerns znodes, locks or counters.
+    /// Returns whether the route concerns znodes, locks or counters.
     boolean isCoordinationRoute() {
         return path.startsWith("/api/v1/coordination/");
     }
 
-    /// A load balancer may ask with HEAD.
+    /// Load balancers may probe with HEAD.
     @Override
     public boolean acceptsMethod(HttpMethod requested) {
         return requested.equals(method)

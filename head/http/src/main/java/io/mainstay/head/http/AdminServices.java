@@ -22,26 +22,30 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// What the admin API speaks for.
+/// The services behind the admin API.
 ///
-/// @param push who is told of changes
-/// @param overview figures of the node by name, made anew for each call; values are text, numbers, maps and lists of them
-/// @param ready true if clients are served: all raft groups have a leader and the journal takes writes
-/// @param metrics the present metrics in Prometheus' text format
-/// @param loopback whether only this machine can reach the node
-/// @param alarm why publishers are held back at this moment, as AMQP's clients are told; empty: they are not
-/// @param messaging queues and what leads to them; `null`: this node serves none
-/// @param definitions users and topology as a file; `null` without messaging
-/// @param history the node's last day
-/// @param publicUrl where people reach the port through a proxy; `null`: nobody does
-/// @param gateway its routes; `null`: this node has none
-/// @param backup `null`: this node makes none
-/// @param transactions across services; `null`: this node serves none
-/// @param logs topics; `null`: this node serves none
-/// @param groups who reads them; `null` without topics
-/// @param cluster the nodes; `null`: this one knows of no others
-/// @param trees znodes and locks; `null`: this node serves none
-/// @param serverCommands those of ZooKeeper's admin server; `null`: nobody speaks its protocol here
+/// @param push pushes registry changes to subscribers
+/// @param overview the node's stats by name, computed on each call; values are strings, numbers,
+///     maps and lists
+/// @param ready true if the node can serve clients: all raft groups have a leader and the journal
+///     accepts writes
+/// @param metrics the current metrics in the Prometheus text format
+/// @param loopback whether the node is reachable only from this machine
+/// @param alarm the reason why publishers are blocked, as sent to AMQP clients; empty if they are
+///     not
+/// @param messaging queues, exchanges and bindings; `null` if this node serves no messaging
+/// @param definitions imports and exports users and topology; `null` without messaging
+/// @param history the node's metrics and events of the last day
+/// @param publicUrl the URL of a reverse proxy in front of this port; `null` if there is none
+/// @param gateway the gateway routes; `null` if this node has no gateway
+/// @param backup creates backups; `null` if this node does not support them
+/// @param transactions distributed transactions; `null` if this node does not serve them
+/// @param logs topics; `null` if this node does not serve them
+/// @param groups consumer groups; `null` without topics
+/// @param cluster the cluster's nodes; `null` if this node knows of no cluster
+/// @param trees znodes and locks; `null` if this node does not serve them
+/// @param serverCommands ZooKeeper AdminServer commands; supplies `null` without a ZooKeeper
+///     listener
 public record AdminServices(
         ServiceRegistry registry,
         PushEngine push,
@@ -65,12 +69,12 @@ public record AdminServices(
         @Nullable CoordinationTrees trees,
         Supplier<@Nullable ZooKeeperAdminCommands> serverCommands) {
 
-    /// What the node remembers.
+    /// The node's recorded metrics and events.
     public interface NodeHistory {
 
-        /// Series and events, by name.
+        /// Returns time series and events, by name.
         ///
-        /// @param lastMs how far back, at most [#DAY_MS]
+        /// @param lastMs the time window, at most [#DAY_MS]
         /// @param stepMs [#STEP_MS] or [#LONG_STEP_MS]
         Map<String, Object> query(long lastMs, long stepMs);
 
@@ -80,7 +84,7 @@ public record AdminServices(
         int DAY_MS = 24 * HOUR_MS;
     }
 
-    /// Without messaging and transactions: their calls answer 503.
+    /// Creates services without messaging and transactions, whose routes then respond with 503.
     public AdminServices(
             ServiceRegistry registry,
             PushEngine push,

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 
-/// A backup of the node as one long answer.
+/// `/api/v1/backup`: streams a backup of the node as one response.
 final class BackupCalls {
 
     private final @Nullable NodeBackup backup;
@@ -17,7 +17,8 @@ final class BackupCalls {
         this.backup = backup;
     }
 
-    /// All that the node has, passwords' hashes among it, so it needs the right to change users.
+    /// A backup contains all data, including password hashes, so it requires the permission to
+    /// manage users.
     List<AdminRoute> routes() {
         return List.of(new AdminRoute(HttpMethod.GET, "/api/v1/backup", AdminPermission.ADMINISTER, this::download));
     }

@@ -1,15 +1,15 @@
 package io.mainstay.head.http;
 
-/// What a client sent cannot be taken; becomes 400 with a sentence.
+/// Signals an invalid admin API request. Becomes a 400 response with the message.
 final class BadRequestException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final String code;
     private final String allowed;
 
-    /// @param code for programs
-    /// @param message what was wrong, with the value
-    /// @param allowed what would have been taken
+    /// @param code the machine-readable error code
+    /// @param message the problem, including the offending value
+    /// @param allowed the values that would be accepted
     BadRequestException(String code, String message, String allowed) {
         super(message);
         this.code = code;

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// `/api/v1/coordination/barriers` and `groups`: places where sessions meet, and who is there. Both are locks of a kind, whose names begin with `barrier:` and `group:`.
+/// `/api/v1/coordination/barriers` and `groups`: barriers and group membership for coordination
+/// sessions. Both are implemented as locks whose names start with `barrier:` and `group:`.
 final class BarrierCalls {
 
     private static final int BODY_BYTES = 64 << 10;
@@ -38,7 +39,7 @@ final class BarrierCalls {
                         (request, coordination) -> leave(request, coordination, GROUP_PREFIX)));
     }
 
-    /// Answers when as many have come as are wanted.
+    /// Responds once `size` participants have entered the barrier.
     private void enterBarrier(AdminRequest request, Coordination coordination) {
         request.readBody(
                 BODY_BYTES,
@@ -120,7 +121,8 @@ final class BarrierCalls {
                                                 outcome -> LockAndCounterCalls.respond(request, outcome))));
     }
 
-    /// With `changedAfter` it answers when somebody has come or gone since.
+    /// Lists the members. With `changedAfter`, waits until a member has joined or left since that
+    /// token.
     private void listMembers(AdminRequest request, Coordination coordination)
             throws BadRequestException {
         long after = LockAndCounterCalls.queryLong(request, "changedAfter", -1);

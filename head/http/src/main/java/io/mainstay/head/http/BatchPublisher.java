@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Many messages in one call, published in their order. A message that cannot be taken as it is refuses the whole call before the first is published. Lives on one
-/// event loop, for one request.
+/// Publishes a batch of messages in order. One invalid message fails the whole request before
+/// anything is published. One instance serves one request, on one event loop.
 final class BatchPublisher {
 
     static final int MAX_MESSAGES = 1_000;
@@ -90,7 +90,8 @@ final class BatchPublisher {
         completeOne();
     }
 
-    /// Once for each message that went somewhere, and once for the call itself.
+    /// Called once per routed message and once for the request itself. The last call sends the
+    /// response.
     private void completeOne() {
         if (--pending == 0) {
             session.close();

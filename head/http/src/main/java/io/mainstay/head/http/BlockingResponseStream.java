@@ -10,9 +10,10 @@ import java.io.OutputStream;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// A long answer, written by a thread that may block. It waits while the client takes nothing, a minute at most, so little of it is in memory.
+/// Streams a large HTTP response from a thread that may block. Writes block for up to 60 s while
+/// the client is not reading, so little data is buffered.
 ///
-/// Made, and [ended][#end], on the connection's event loop; written by one other thread.
+/// Created and [ended][#end] on the connection's event loop; written by one other thread.
 final class BlockingResponseStream extends OutputStream {
 
     private static final int CHUNK_BYTES = 256 << 10;
@@ -34,11 +35,11 @@ final class BlockingResponseStream extends OutputStream {
 
     private void abort() {
         aborted = true;
-        // Whoever waits learns it.
+        // Wake a blocked writer.
         permits.release(MAX_CHUNKS_IN_FLIGHT);
     }
 
-    /// Whether the client has got anything.
+    /// Returns whether any data has been sent to the client.
     boolean hasStarted() {
         return started;
     }
@@ -93,7 +94,7 @@ final class BlockingResponseStream extends OutputStream {
         }
     }
 
-    /// Sends the rest, after the other thread has written all.
+    /// Sends the last chunk. Call after the writer thread has finished.
     void end() {
         if (!aborted) {
             writeHeaders();

@@ -13,10 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/v1/coordination/caches`: texts that one process makes for all.
+/// `/api/v1/coordination/caches`: shared caches, where one client loads a missing key while the
+/// others wait.
 final class CacheCalls {
 
-    /// JSON may write a character in six.
+    /// A JSON escape can take six bytes per character.
     private static final int BODY_BYTES = 6 * SharedCaches.MAX_VALUE_BYTES;
 
     private static final int SMALL_BODY_BYTES = 1 << 10;

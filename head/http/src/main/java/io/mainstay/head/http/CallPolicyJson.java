@@ -17,7 +17,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// How others should call the service of a route, as the Java client reads it: numbers and texts only, without quotes in them.
+/// Encodes a route's call policy (timeouts, retries, bulkhead, circuit breaker, fallback) for the
+/// Java client. That client reads only numbers and strings without embedded quotes.
 final class CallPolicyJson {
 
     private static final long MAX_BACKOFF_MS = 3_600_000;
@@ -74,7 +75,7 @@ final class CallPolicyJson {
         return values.map(String::valueOf).sorted().collect(Collectors.joining(","));
     }
 
-    /// Of two bounds, 0 being none.
+    /// Returns the shorter timeout, where 0 means none.
     private static long minTimeout(long a, long b) {
         return a == 0 || b == 0 ? Math.max(a, b) : Math.min(a, b);
     }

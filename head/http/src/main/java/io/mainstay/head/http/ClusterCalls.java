@@ -12,21 +12,22 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/// `/api/v1/cluster`: the nodes of the cluster, and who comes and goes.
+/// `/api/v1/cluster`: shows the cluster and manages its membership, leaders, replicas, CA and
+/// upgrades.
 final class ClusterCalls {
 
     private static final int BODY_BYTES = 4 << 10;
     private static final String PATH = "/api/v1/cluster";
     private static final String NODE = PATH + "/nodes/{node}";
 
-    /// How long the nodes are watched before their leaders change.
+    /// How long a rebalance observes the nodes before it moves leaders.
     private static final int DEFAULT_SAMPLE_SECONDS = 10;
 
     private static final int MAX_SAMPLE_SECONDS = 60;
 
     private final @Nullable ClusterAdmin cluster;
 
-    /// @param cluster null: the node knows of none
+    /// @param cluster `null` if this node knows of no cluster
     ClusterCalls(@Nullable ClusterAdmin cluster) {
         this.cluster = cluster;
     }

@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// `/api/v1/messaging/connections`, `channels` and `consumers`: the clients of all nodes, and the end of them.
+/// `/api/v1/messaging/connections`, `channels` and `consumers`: lists the clients of all nodes, and
+/// closes connections and channels.
 final class ConnectionCalls {
 
     private static final String BASE = "/api/v1/messaging/";
@@ -29,7 +30,7 @@ final class ConnectionCalls {
     private static final String DEFAULT_REASON = "closed through the admin API";
     private static final int MAX_REASON_LENGTH = 200;
 
-    /// Where clients say what they are, the most telling first.
+    /// The client properties that identify a client, the most specific first.
     private static final List<String> CLIENT_NAME_PROPERTIES = List.of("connection_name", "product");
 
     private final CounterRateTracker rates;
@@ -41,7 +42,7 @@ final class ConnectionCalls {
 
     private record Consumer(Channel channel, ConsumerInfo info, Messaging messaging) {}
 
-    /// @param rates of this head's event loop
+    /// @param rates confined to this head's event loop
     ConnectionCalls(CounterRateTracker rates) {
         this.rates = rates;
         this.connections =
@@ -73,7 +74,7 @@ final class ConnectionCalls {
                         ConnectionCalls::toJson);
     }
 
-    /// A call on the connections of all nodes.
+    /// Handles a request, given the connections of all nodes.
     private interface ConnectionsHandler {
         void run(AdminRequest request, Messaging messaging, List<ClientConnection> all)
                 throws BadRequestException;
@@ -114,13 +115,13 @@ final class ConnectionCalls {
                 support.route(HttpMethod.GET, BASE + "consumers", AdminPermission.READ, withAllConnections(this::consumers)));
     }
 
-    /// A client is found by its address, its user and what it calls itself.
+    /// A search matches a client's address, user and self-reported name.
     private static String searchText(ClientConnection connection) {
         ConnectionInfo info = connection.info();
         return info.name() + " " + info.user() + " " + clientName(info.clientProperties());
     }
 
-    /// Those in the virtual host that the query names, or all.
+    /// Returns the connections of the virtual host in the query, or all if it names none.
     private static List<ClientConnection> filterByVhost(AdminRequest request, List<ClientConnection> all)
             throws BadRequestException {
         String vhost = request.query("vhost", "");
@@ -165,7 +166,8 @@ final class ConnectionCalls {
                 .map(info -> new Consumer(channel, info, messaging));
     }
 
-    /// The connection that the path names; answers and gives `null` if it is not there (any more).
+    /// Returns the connection named in the path. Responds with 404 and returns `null` if it does
+    /// not exist.
     private static @Nullable ClientConnection findConnection(
             AdminRequest request, List<ClientConnection> all) {
         for (ClientConnection connection : all) {
@@ -308,7 +310,7 @@ final class ConnectionCalls {
         return fields;
     }
 
-    /// Of the queue that it consumes from.
+    /// Returns the stats of the consumer's queue.
     private static QueueStats queueStats(Consumer consumer) {
         VhostView vhost = consumer.messaging.topology().view().vhost(consumer.channel.connectionInfo.vhost());
         QueueView queue = vhost == null ? null : vhost.queue(consumer.info.queue());

@@ -14,13 +14,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The console's files, held in memory: what is not in the list of the page does not exist, so no path leads anywhere else. They hold
-/// nothing of this node and are given to everybody; the page itself has to sign in for what it shows. Immutable, thread-safe.
+/// Serves the console's static files from memory. Only files listed in the manifest exist, so path
+/// traversal is impossible. The files contain no node data and need no authentication; the console
+/// signs in to fetch what it shows. Immutable and thread-safe.
 public final class ConsoleFiles {
 
     private static final String MANIFEST = "files.sha256";
 
-    /// A name below it contains the hash of its content.
+    /// File names under this path contain a hash of their content.
     private static final String HASHED_ASSETS_PREFIX = "/assets/";
 
     private static final String CONTENT_SECURITY_POLICY =
@@ -44,15 +45,15 @@ public final class ConsoleFiles {
         this.files = Map.copyOf(files);
     }
 
-    /// Without a page.
+    /// Returns an instance that serves no console.
     public static ConsoleFiles none() {
         return new ConsoleFiles(Map.of());
     }
 
-    /// Reads the page from the class path.
+    /// Loads the console from the class path.
     ///
-    /// @param root a folder with a list `files.sha256` in the format of `sha256sum`
-    /// @throws UncheckedIOException if the list or a file of it is missing
+    /// @param root a directory with the manifest `files.sha256`, in the format of `sha256sum`
+    /// @throws UncheckedIOException if the manifest or a listed file is missing
     public static ConsoleFiles load(String root) {
         Map<String, ServedFile> files = new HashMap<>();
         String manifest = new String(read(root + "/" + MANIFEST), StandardCharsets.UTF_8);
@@ -91,9 +92,9 @@ public final class ConsoleFiles {
         }
     }
 
-    /// Answers a request for a file of the page.
+    /// Serves a request for a console file.
     ///
-    /// @return false if it is for something else; then nothing was done
+    /// @return false if the request is for something else; no response is then sent
     boolean serve(HttpServerRequest request) {
         ServedFile file = files.get(request.path());
         boolean head = request.method() == HttpMethod.HEAD;

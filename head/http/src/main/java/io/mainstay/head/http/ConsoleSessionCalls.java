@@ -13,7 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/v1/session`: signing in with a browser, which has no other safe place for a password than the person's head.
+/// `/api/v1/session`: signs a browser in and out. It gets a session cookie, because a browser has
+/// no safe place to store a password.
 final class ConsoleSessionCalls {
 
     private static final int BODY_BYTES = 4 << 10;
@@ -23,7 +24,8 @@ final class ConsoleSessionCalls {
     private final ConsoleSessionStore sessions;
     private final boolean proxied;
 
-    /// @param proxied whether a proxy is in front, so that everybody seems to come from its machine
+    /// @param proxied whether the port is behind a proxy, so that all clients appear to come from
+    ///     the proxy's machine
     ConsoleSessionCalls(AccessControl access, ConsoleSessionStore sessions, boolean proxied) {
         this.proxied = proxied;
         this.access = access;

@@ -15,9 +15,11 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Who signed in with a browser. A session is known by a random cookie that no script can read and no other site can send, ends after
-/// 12 h, and earlier when role, password or namespaces of its user change, when the user goes, and when the node ends. On the head's one
-/// event loop only.
+/// Stores the sessions of browsers signed in to the console. A session is identified by a random
+/// HttpOnly, SameSite cookie. It expires after 12 h, or earlier if its user is deleted, the user's
+/// role, password or namespaces change, or the node stops.
+///
+/// Confined to the head's single event loop.
 final class ConsoleSessionStore {
 
     static final int MAX_SESSIONS = 1_000;
@@ -31,8 +33,8 @@ final class ConsoleSessionStore {
 
     private record Session(UserInfo user, long openedNanos) {}
 
-    /// @param tls whether this port speaks it
-    /// @param publicUrl of a proxy in front, which may speak it instead
+    /// @param tls whether this port uses TLS
+    /// @param publicUrl the URL of a reverse proxy, which may terminate TLS instead
     ConsoleSessionStore(AccessControl access, Clock clock, boolean tls, @Nullable PublicUrl publicUrl) {
         this.publicUrl = publicUrl;
         this.access = access;
@@ -40,7 +42,7 @@ final class ConsoleSessionStore {
         this.tls = tls;
     }
 
-    /// Whose request it is by its cookie, or `null`.
+    /// Returns the user identified by the request's cookie, or `null`.
     @Nullable ClientPrincipal principal(HttpServerRequest request) {
         Cookie cookie = request.getCookie(cookieName(request));
         Session session = cookie == null ? null : sessions.get(cookie.getValue());
@@ -63,7 +65,7 @@ final class ConsoleSessionStore {
         return clock.nanoTime() - session.openedNanos() > LIFETIME_SECONDS * 1_000_000_000L;
     }
 
-    /// Sets the cookie of a new session; with too many the oldest ends.
+    /// Opens a session and sets its cookie. Evicts the oldest session if the store is full.
     void open(HttpServerRequest request, UserInfo user) {
         close(request);
         if (sessions.size() >= MAX_SESSIONS) {
@@ -76,7 +78,7 @@ final class ConsoleSessionStore {
         request.response().addCookie(cookie(request, secret).setMaxAge(LIFETIME_SECONDS));
     }
 
-    /// Ends the request's session, if it has one.
+    /// Closes the request's session, if it has one.
     void close(HttpServerRequest request) {
         Cookie cookie = request.getCookie(cookieName(request));
         if (cookie != null) {
@@ -84,13 +86,14 @@ final class ConsoleSessionStore {
         }
     }
 
-    /// Has the browser forget the cookie.
+    /// Closes the session and makes the browser delete the cookie.
     void signOut(HttpServerRequest request) {
         close(request);
         request.response().addCookie(cookie(request, "").setMaxAge(0));
     }
 
-    /// A browser sends a cookie that is marked so over TLS only; who comes past the proxy has none.
+    /// Browsers send a Secure cookie only over TLS, which a client that bypasses the proxy does not
+    /// have.
     private boolean isSecure(HttpServerRequest request) {
         return tls || (publicUrl != null && publicUrl.isTls() && publicUrl.isOriginOf(request));
     }
@@ -103,7 +106,8 @@ final class ConsoleSessionStore {
                 .setSameSite(CookieSameSite.STRICT);
     }
 
-    /// Browsers keep no cookies apart by port, and two nodes may run on one machine.
+    /// Includes the port, because browsers do not separate cookies by port and two nodes may share
+    /// a machine.
     private static String cookieName(HttpServerRequest request) {
         return "mainstay-" + request.localAddress().port();
     }

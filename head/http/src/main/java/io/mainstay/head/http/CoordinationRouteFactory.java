@@ -6,19 +6,20 @@ import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
-/// What the calls on coordination share: which tree they mean.
+/// Creates routes under `/api/v1/coordination/` that resolve the `tree` query parameter, and
+/// respond with 503 if that tree is unavailable.
 ///
-/// @param trees `null`: this node serves none
+/// @param trees `null` if this node does not serve coordination
 record CoordinationRouteFactory(@Nullable CoordinationTrees trees) {
 
     static final String PATH = "/api/v1/coordination/";
 
-    /// A call with coordination at hand.
+    /// Handles a request for the selected tree.
     interface CoordinationHandler {
         void run(AdminRequest request, Coordination coordination) throws BadRequestException;
     }
 
-    /// @param path below [#PATH]
+    /// @param path relative to [#PATH]
     AdminRoute route(HttpMethod method, String path, AdminPermission permission, CoordinationHandler handler) {
         return new AdminRoute(
                 method,

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// `/api/v1/coordination/sessions`, for people: who has one, and what ends with it.
+/// `/api/v1/coordination/sessions`: shows operators the coordination (ZooKeeper) sessions, their
+/// clients and their ephemeral znodes.
 final class CoordinationSessionCalls {
 
     private static final int MAX_SESSIONS = 100_000;
@@ -22,7 +23,7 @@ final class CoordinationSessionCalls {
 
     private final Supplier<@Nullable ZooKeeperAdminCommands> serverCommands;
 
-    /// @param serverCommands know the addresses of sessions
+    /// @param serverCommands provides the client address of a session
     CoordinationSessionCalls(Supplier<@Nullable ZooKeeperAdminCommands> serverCommands) {
         this.serverCommands = serverCommands;
     }
@@ -55,7 +56,7 @@ final class CoordinationSessionCalls {
         return fields;
     }
 
-    /// With the znodes that end with it, and the paths that it watches at this node.
+    /// Shows a session with its ephemeral znodes and the paths that it watches on this node.
     private void show(AdminRequest request, Coordination coordination) {
         String id = request.pathParam(0);
         SessionView session =

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Base64;
 import java.util.function.Consumer;
 
-/// A session of coordination as a client of the admin API shows it: its number and its password in one word.
+/// The credential with which an admin API client identifies its coordination session: the session
+/// id and password, encoded as one string.
 record CoordinationSessionKey(long session, byte[] password) {
 
     private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
@@ -17,7 +18,8 @@ record CoordinationSessionKey(long session, byte[] password) {
         return Long.toHexString(open.session()) + "." + ENCODER.encodeToString(open.password());
     }
 
-    /// Hands over the session that a client has, on the request's loop; who has none gets an answer.
+    /// Verifies the key and passes it to `callback` on the request's event loop. Sends an error
+    /// response if the session is unknown.
     static void authenticate(
             AdminRequest request,
             Coordination coordination,
@@ -30,7 +32,7 @@ record CoordinationSessionKey(long session, byte[] password) {
             coordination.touchSession(key.session);
             callback.accept(key);
         } else {
-            // A session that another node began may not be shown here yet.
+            // A session opened on another node may not be visible here yet.
             Consumer<Boolean> onChecked =
                     request.onLoop(
                             valid -> {

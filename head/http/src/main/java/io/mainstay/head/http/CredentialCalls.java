@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/v1/users/{user}/password` and `…/tokens/{label}`. What the node makes up itself is in the answer of that call and never again.
+/// `/api/v1/users/{user}/password` and `…/tokens/{label}`: sets passwords and manages tokens. A
+/// generated secret is returned once, in the response, and can never be read again.
 final class CredentialCalls {
 
     private static final int BODY_BYTES = 4 << 10;
@@ -30,7 +31,8 @@ final class CredentialCalls {
                 new AdminRoute(HttpMethod.DELETE, TOKEN, AdminPermission.ADMINISTER, this::removeToken));
     }
 
-    /// Admins set any; everybody else their own, with the present one.
+    /// Admins can set any password. Other users can set only their own, and must send the current
+    /// one.
     private void changePassword(AdminRequest request) {
         String name = request.pathParam(0);
         boolean admin = AdminPermission.ADMINISTER.isGrantedTo(request.principal().role());

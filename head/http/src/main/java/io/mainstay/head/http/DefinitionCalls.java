@@ -15,7 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/v1/messaging/definitions`: users and topology as one file, there and back. An ADMIN's: hashes of passwords are in it.
+/// `/api/v1/messaging/definitions`: exports and imports users and topology as one file. Requires
+/// ADMIN, because the file contains password hashes.
 final class DefinitionCalls {
 
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionCalls.class);
@@ -24,7 +25,7 @@ final class DefinitionCalls {
 
     private final AdminServices services;
 
-    /// `null`: this node serves no messaging.
+    /// `null` if this node serves no messaging.
     private final @Nullable BrokerDefinitions definitions;
 
     DefinitionCalls(AdminServices services) {
@@ -76,7 +77,7 @@ final class DefinitionCalls {
                 });
     }
 
-    /// @param wasOpen whether messaging asked nobody for credentials before
+    /// @param wasOpen whether messaging required no credentials before the import
     private void respond(
             AdminRequest request,
             boolean wasOpen,

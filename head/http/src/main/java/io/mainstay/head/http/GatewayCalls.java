@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Routes of the gateway, below `/api/v1/gateway`.
+/// `/api/v1/gateway`: manages the gateway's routes and their versions.
 final class GatewayCalls {
 
     private static final String ROUTES = "/api/v1/gateway/routes";
@@ -40,7 +40,7 @@ final class GatewayCalls {
     private final ServiceRegistry registry;
     private final Clock clock;
 
-    /// @param gateway `null`: this node has none
+    /// @param gateway `null` if this node has no gateway
     GatewayCalls(@Nullable Gateway gateway, ServiceRegistry registry, Clock clock) {
         this.registry = registry;
         this.gateway = gateway;
@@ -91,7 +91,7 @@ final class GatewayCalls {
                 });
     }
 
-    /// `name` looks into everything that was written of a route but its metadata.
+    /// The `name` filter searches a route's id, URI and predicates.
     private static ListPager<io.mainstay.gateway.route.Route> paging(RouteRedactor redactor) {
         return new ListPager<>(
                 route ->
@@ -141,7 +141,7 @@ final class GatewayCalls {
                         () -> request.respondError(404, "no-route", "route not found: '" + id + "'", ""));
     }
 
-    /// That of the first route that leads to the service.
+    /// Responds with the call policy of the first route that targets the service.
     private static void showCallPolicy(AdminRequest request, Gateway gateway) {
         String service = request.pathParam(0);
         Router router = gateway.router();
@@ -207,7 +207,9 @@ final class GatewayCalls {
                 List.of());
     }
 
-    /// A route file as the body. Query: `file` (its name, for messages and its kind), `add=true` (other routes stay), `dryRun=true`, `set=NAME=value` for placeholders.
+    /// Imports the route file in the request body. Query parameters: `file` (its name, for error
+    /// messages and to detect the format), `add=true` (keep other routes), `dryRun=true`, and
+    /// `set=NAME=value` for placeholders.
     private static void importFile(AdminRequest request, Gateway gateway)
             throws BadRequestException {
         String name = request.query("file", "routes.yaml");
@@ -225,9 +227,9 @@ final class GatewayCalls {
                 request.http(),
                 GatewayLimits.MAX_FILE_BYTES,
                 bytes -> {
-                    // The merged plan is stored only if this version is still the present one.
+                    // The merged plan is stored only if this version is still the current one.
                     PlanVersion base = merge ? gateway.versions().getLast() : null;
-                    // Ten thousand routes take longer than an event loop may.
+                    // Parsing 10,000 routes is too slow for an event loop.
                     Vertx.currentContext()
                             .owner()
                             .executeBlocking(
@@ -339,7 +341,8 @@ final class GatewayCalls {
         return registry.view(InstanceKey.DEFAULT_NAMESPACE).service(service) != null;
     }
 
-    /// What would become of a request: `{"method": "GET", "url": "http://shop.example/orders/42", "headers": {"X-User": "ann"}}`.
+    /// Explains how the gateway would handle a request, such as `{"method": "GET", "url":
+    /// "http://shop.example/orders/42", "headers": {"X-User": "ann"}}`.
     private void explain(AdminRequest request, Gateway gateway) {
         request.readBody(
                 MAX_ROUTE_BYTES,

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
-/// The shapes of routes in the admin API.
+/// Converts gateway routes to and from the admin API's JSON.
 final class GatewayJson {
 
     private static final int MAX_CLAUSES = 200;
@@ -51,7 +51,7 @@ final class GatewayJson {
         return fields;
     }
 
-    /// Of all routes together.
+    /// Sums the stats of all routes.
     static Map<String, Object> totals(List<Route> routes) {
         long[] times = new long[20];
         for (Route route : routes) {
@@ -128,7 +128,7 @@ final class GatewayJson {
         return clauses;
     }
 
-    /// A request that somebody thinks of.
+    /// Parses the hypothetical request that `explain` evaluates.
     static GatewayRequest parseRequest(JsonRequestBody body, long nowMs) throws BadRequestException {
         String method = body.string("method", "GET").toUpperCase(Locale.ROOT);
         String text = body.requiredString("url");

@@ -10,7 +10,8 @@ import io.vertx.core.Vertx;
 
 import java.util.List;
 
-/// The port for people and their tools: admin API below `/api/v1`, health, metrics, the console.
+/// The HTTP listener for operators and their tools: the admin API under `/api/v1`, health checks,
+/// metrics and the console.
 public final class HttpHead implements Head {
 
     private final WebServer server;
@@ -21,10 +22,10 @@ public final class HttpHead implements Head {
         this.endpoint = endpoint;
     }
 
-    /// Listens; returns when clients are served.
+    /// Starts the listener and returns once it accepts clients.
     ///
-    /// @param console the page at `/`
-    /// @param vertx event loops of the node; they stay the caller's
+    /// @param console the files served at `/`
+    /// @param vertx the node's event loops; owned by the caller
     public static HttpHead start(
             WebServerConfig web,
             AdminServices services,
@@ -42,12 +43,12 @@ public final class HttpHead implements Head {
         return List.of(endpoint);
     }
 
-    /// The port that is listened on.
+    /// Returns the bound port.
     public int port() {
         return server.port();
     }
 
-    /// Takes no more requests. Idempotent; not on an event loop.
+    /// Stops accepting requests. Idempotent; must not be called on an event loop.
     @Override
     public void close() {
         server.close();

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 
-/// The admin API with the console, as a part of the node.
+/// Adds the admin API and the console to a node.
 public final class HttpHeadFactory implements HeadFactory {
 
     private static final String PUBLIC_URL = "http.public-url";

@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/v1/coordination/ids`: ids that rise with time and never come twice.
+/// `/api/v1/coordination/ids`: generates unique, time-ordered Snowflake ids.
 final class IdCalls {
 
     private static final int BODY_BYTES = 1 << 10;
@@ -21,7 +21,8 @@ final class IdCalls {
         return List.of(factory.route(HttpMethod.POST, "ids", AdminPermission.LOCK, IdCalls::generate));
     }
 
-    /// Some ids as texts, since JSON's numbers are too short for them in many languages; or a stretch for who makes them without asking.
+    /// Responds with ids as strings, because many languages cannot parse them as JSON numbers
+    /// without loss. With `spanMs`, reserves a time span in which the client generates ids locally.
     private static void generate(AdminRequest request, Coordination coordination) {
         IdAllocator generator = coordination.ids();
         request.readBody(

@@ -12,9 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/v1/jobs`: calls to services at set times.
+/// `/api/v1/jobs`: manages jobs, which call a service on a schedule.
 ///
-/// @param jobs `null`: this node has none
+/// @param jobs `null` if this node does not run jobs
 record JobCalls(@Nullable JobScheduler jobs) {
 
     private static final int BODY_BYTES = 256 << 10;

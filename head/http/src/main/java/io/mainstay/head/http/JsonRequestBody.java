@@ -16,9 +16,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// A JSON object that a client sent, taken field by field. What is missing, unknown, twice there or
-/// of another type gets a sentence; in the end [#rejectUnknownFields] refuses the fields that
-/// nobody asked for, so that a slip of the pen is no silent default.
+/// A JSON request body, read field by field. A missing, duplicate or mistyped field fails with a
+/// [BadRequestException]. Call [#rejectUnknownFields] last, so that a misspelled field is an error
+/// instead of a silent default.
 final class JsonRequestBody {
 
     private static final JsonMapper MAPPER =
@@ -34,7 +34,7 @@ final class JsonRequestBody {
         this.object = object;
     }
 
-    /// No bytes are an object without fields.
+    /// Parses a body. An empty body is an empty object.
     static JsonRequestBody parse(byte[] bytes) throws BadRequestException {
         JsonNode value;
         try {
@@ -95,7 +95,7 @@ final class JsonRequestBody {
         return number;
     }
 
-    /// 0 if it is absent.
+    /// Returns 0 if the field is absent.
     long longValue(String name, long min, long max) throws BadRequestException {
         JsonNode value = field(name);
         if (value == null) {
@@ -121,7 +121,7 @@ final class JsonRequestBody {
         return value.booleanValue();
     }
 
-    /// An object whose fields are the caller's business; empty if it is absent.
+    /// Returns a nested object without validating its fields; empty if it is absent.
     ObjectNode object(String name) throws BadRequestException {
         JsonNode value = field(name);
         if (value == null) {
@@ -151,7 +151,7 @@ final class JsonRequestBody {
         return strings;
     }
 
-    /// `null` if it is absent.
+    /// Returns `null` if the field is absent.
     @Nullable List<String> stringList(String name) throws BadRequestException {
         JsonNode value = field(name);
         if (value == null) {
@@ -170,7 +170,7 @@ final class JsonRequestBody {
         return strings;
     }
 
-    /// To be called when every field that means something was taken.
+    /// Rejects any field that was not read. Call after reading all supported fields.
     void rejectUnknownFields() throws BadRequestException {
         for (String name : object.propertyNames()) {
             if (!knownFields.contains(name)) {
@@ -187,7 +187,7 @@ final class JsonRequestBody {
         return new BadRequestException(name, name + " has an invalid value: " + display, allowed);
     }
 
-    /// Texts, numbers and truth values of an object as texts.
+    /// Returns an object's strings, numbers and booleans as strings.
     SortedMap<String, String> scalarMap(String name) throws BadRequestException {
         SortedMap<String, String> strings = new TreeMap<>();
         for (Map.Entry<String, JsonNode> pair : object(name).properties()) {
@@ -199,9 +199,10 @@ final class JsonRequestBody {
         return strings;
     }
 
-    /// Entries of a list, each a `String` or a `JsonRequestBody`; an absent list is empty.
+    /// Returns a list's entries, each a `String` or a `JsonRequestBody`; empty if the list is
+    /// absent.
     ///
-    /// @param max entries
+    /// @param max the max number of entries
     List<Object> stringsOrObjects(String name, int max) throws BadRequestException {
         JsonNode value = field(name);
         List<Object> entries = new ArrayList<>();
@@ -223,9 +224,9 @@ final class JsonRequestBody {
         return entries;
     }
 
-    /// Objects of a list; an absent one is empty.
+    /// Returns a list of objects; empty if it is absent.
     ///
-    /// @param max entries
+    /// @param max the max number of entries
     List<JsonRequestBody> objects(String name, int max) throws BadRequestException {
         JsonNode value = field(name);
         if (value == null) {

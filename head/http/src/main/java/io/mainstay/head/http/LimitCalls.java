@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
 
-/// Limits of virtual hosts and users below `/api/v1/messaging`, by RabbitMQ's words. What is not limited has no item; to take a limit away is to delete it.
+/// Manages virtual host and user limits under `/api/v1/messaging`, using RabbitMQ's limit names.
+/// Only limits that are set are listed; deleting a limit removes it.
 final class LimitCalls {
 
     private static final String VHOST_LIMITS = "/api/v1/messaging/vhost-limits";
@@ -71,7 +72,7 @@ final class LimitCalls {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put(kind, owner);
         fields.put("limit", limit);
-        // One below 0 came through RabbitMQ's API, where that means none.
+        // A negative value was set through RabbitMQ's API, where it means unlimited.
         fields.put("most", max);
         return fields;
     }

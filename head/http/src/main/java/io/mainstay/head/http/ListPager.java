@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// A list of the admin API: all of it, or with `page` a page of it. `searchText` keeps what has a
-/// text in its name, whatever its case; `sort` with `reverse=true` orders it. Only what is answered
-/// is made into JSON.
+/// Filters, sorts and pages a list for the admin API. In the query, `name=` is a case-insensitive
+/// substring filter, `sort=` and `reverse=true` set the order, and `page=` selects a page (default:
+/// the whole list). Only the returned items are converted to JSON.
 ///
-/// @param searchText what `searchText` looks at
-/// @param comparators by the word that `sort` takes
-/// @param toJson an item's fields
+/// @param searchText the string of an item that the `name=` filter searches
+/// @param comparators the sort orders, by `sort` value
+/// @param toJson converts an item to its JSON fields
 record ListPager<T>(
         Function<T, String> searchText,
         Map<String, Comparator<T>> comparators,
@@ -31,7 +31,7 @@ record ListPager<T>(
         respond(request, all, Map.of());
     }
 
-    /// @param extraFields what the answer says beside the list
+    /// @param extraFields further fields of the response, besides the list
     void respond(AdminRequest request, Collection<T> all, Map<String, Object> extraFields)
             throws BadRequestException {
         List<T> found = sorted(request, filterByName(request, all));
@@ -40,7 +40,7 @@ record ListPager<T>(
         if (!page.isEmpty()) {
             int size = request.query("pageSize", DEFAULT_PAGE_SIZE, MAX_PAGE_SIZE);
             int pages = Math.max(1, (found.size() + size - 1) / size);
-            // What was on the last page may be gone: then the one before is the last.
+            // The list may have shrunk, so clamp the page number to the last page.
             int number = Math.min(pages, request.query("page", 1, Integer.MAX_VALUE));
             fields.put("total", all.size());
             fields.put("found", found.size());
@@ -74,7 +74,7 @@ record ListPager<T>(
                     String.join(", ", new TreeMap<>(comparators).keySet()));
         }
         List<T> sorted = new ArrayList<>(items);
-        // Stable, so that equals stay in the order of their names.
+        // The sort is stable, so equal items stay in name order.
         sorted.sort(MessagingCallSupport.queryFlag(request, "reverse") ? order.reversed() : order);
         return sorted;
     }

@@ -19,7 +19,8 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// `/api/v1/coordination/sessions`, `locks` and `counters`. Who waits does so in the call, for half a minute at most, and then calls again.
+/// `/api/v1/coordination/sessions`, `locks` and `counters`. Clients wait by long polling: a request
+/// blocks for at most 30 s, then the client repeats it.
 final class LockAndCounterCalls {
 
     private static final int BODY_BYTES = 64 << 10;
@@ -130,7 +131,7 @@ final class LockAndCounterCalls {
         return fields;
     }
 
-    /// With `changedAfter` it answers when the lock has changed since.
+    /// Shows a lock. With `changedAfter`, waits until the lock has changed since that token.
     private void show(AdminRequest request, Coordination coordination) throws BadRequestException {
         String name = request.pathParam(0);
         long after = queryLong(request, "changedAfter", -1);
@@ -148,7 +149,8 @@ final class LockAndCounterCalls {
         coordination.locks().await(name, lock -> hasChangedAfter(lock, after), waitMs, response);
     }
 
-    /// @param after token of the last change that is known; below 0: whatever there is
+    /// @param after the token of the last change that the client has seen; if negative, any state
+    ///     matches
     static boolean hasChangedAfter(@Nullable LockView lock, long after) {
         return after < 0 || (lock == null ? after > 0 : lock.lastChangeToken() > after);
     }
@@ -261,7 +263,8 @@ final class LockAndCounterCalls {
         return fields;
     }
 
-    /// With `atMost` it answers when the counter is there, as a latch.
+    /// Shows a counter. With `atMost`, waits until the counter is at or below that value, like a
+    /// latch.
     private void counter(AdminRequest request, Coordination coordination)
             throws BadRequestException {
         String name = request.pathParam(0);

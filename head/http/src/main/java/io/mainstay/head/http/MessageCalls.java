@@ -24,26 +24,28 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Messages through the admin API: `publish`, `queues/{queue}/messages` to look at them or take them, and `queues/{queue}/move`. Bodies are what users send
-/// one another: an OPERATOR sees them, a VIEWER does not.
+/// Publishes (`publish`), peeks at or dequeues (`queues/{queue}/messages`) and moves
+/// (`queues/{queue}/move`) messages through the admin API. Message bodies are application data, so
+/// an OPERATOR can read them but a VIEWER cannot.
 final class MessageCalls {
 
-    /// Messages of at most 1 MiB, in base64, and what is around them.
+    /// Fits a 1 MiB message in base64, plus the surrounding JSON.
     private static final int MAX_PUBLISH_REQUEST_BYTES = 2 << 20;
 
     private static final int MAX_BODY_BYTES = 1 << 20;
     private static final int MAX_SHORT_STRING_BYTES = 255;
     private static final int MAX_PEEKED = 100;
 
-    /// Bodies that are read for one answer; fewer messages than asked for come then.
+    /// Max body bytes read for one response. At this limit the response has fewer messages than
+    /// requested.
     private static final long MAX_PEEKED_BYTES = 16L << 20;
 
-    /// Messages that a search looks at, from the head of the queue on.
+    /// Max messages that a search scans, starting at the head of the queue.
     private static final int MAX_SEARCHED = 5_000;
 
     private MessageCalls() {}
 
-    /// @param alarm why publishers are held back; empty: they are not
+    /// @param alarm the reason why publishers are blocked; empty if they are not
     static List<AdminRoute> routes(MessagingCallSupport support, Supplier<String> alarm) {
         String messages = "/api/v1/messaging/queues/{queue}/messages";
         String publish = "/api/v1/messaging/publish";
@@ -83,7 +85,7 @@ final class MessageCalls {
         };
     }
 
-    /// Takes nothing, so it may look into a queue of one connection too.
+    /// Removes nothing, so it also works on exclusive queues.
     private static void peek(AdminRequest request, Messaging messaging, VhostView vhost)
             throws BadRequestException {
         int count = request.query("count", 1, MAX_PEEKED);

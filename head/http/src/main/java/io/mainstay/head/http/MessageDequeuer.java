@@ -12,15 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Takes messages one after the other, and settles them when all are there to be shown. Lives on one event loop, for one request.
+/// Removes messages from a queue and returns them. Fetches them one by one, and acks them once the
+/// response is complete. One instance serves one request, on one event loop.
 final class MessageDequeuer {
 
     static final int MAX_COUNT = 1_000;
 
-    /// Bodies in one answer; fewer messages than asked for come then.
+    /// Max body bytes in one response. At this limit the response has fewer messages than
+    /// requested.
     private static final long MAX_RESPONSE_BYTES = 16L << 20;
 
-    /// Queues of the command `tail`: copies, taken several times a second.
+    /// Queues of the `tail` command. They hold copies and are polled several times a second, so
+    /// they are not audited.
     private static final String TAIL_QUEUE_PREFIX = "mainstay.tail.";
 
     private final AdminRequest request;

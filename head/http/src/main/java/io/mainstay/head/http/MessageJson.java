@@ -16,12 +16,12 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// A message of a queue as the admin API shows it.
+/// Converts a queue message to the admin API's JSON.
 final class MessageJson {
 
     private MessageJson() {}
 
-    /// @param maxBodyBytes of the body that are shown at most
+    /// @param maxBodyBytes the size at which the body is truncated
     static Map<String, @Nullable Object> of(Delivery delivery, int maxBodyBytes) {
         StoredMessage message = delivery.message();
         ByteBuffer body = message.body();
@@ -70,7 +70,7 @@ final class MessageJson {
         }
     }
 
-    /// `content_type` as our JSON names it: `contentType`.
+    /// Converts a property name to its JSON field name: `content_type` becomes `contentType`.
     static String toCamelCase(String name) {
         StringBuilder camel = new StringBuilder();
         boolean upper = false;
@@ -85,10 +85,9 @@ final class MessageJson {
         return camel.toString();
     }
 
-    /// @param truncated whether more follows: then the last character may lack bytes, and is left
-    ///     out
+    /// @param truncated whether more bytes follow; an incomplete last character is then dropped
     static @Nullable String decodeUtf8(ByteBuffer body, boolean truncated) {
-        // Refuses what is no UTF-8.
+        // Reports invalid UTF-8 instead of replacing it.
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         CharBuffer text = CharBuffer.allocate(body.remaining());
         if (decoder.decode(body, text, !truncated).isError()) {

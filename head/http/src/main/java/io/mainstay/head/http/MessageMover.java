@@ -17,23 +17,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Moves messages from one queue to another, in their order, some at a time: they are taken, published to the target, and settled in the source when the target
-/// has them durably. What the target does not confirm goes back to its place, and the move ends. A crash in between leaves a message in both queues,
-/// and never in none.
+/// Moves messages from one queue to another, in order and in batches. Each message is fetched,
+/// published to the target, and acked in the source once the target has stored it durably. A
+/// message that the target does not confirm is requeued at its original position, and the move
+/// stops. A crash can leave a message in both queues, but never loses it.
 ///
-/// No more are moved than were ready at the beginning, so that a target whose messages come back does not keep it going. Lives on one event loop, for
-/// one request.
+/// Moves at most as many messages as were ready at the start, so that a target that routes them
+/// back cannot cause an endless loop. One instance serves one request, on one event loop.
 final class MessageMover {
 
-    /// Messages in one call; who wants more calls again.
+    /// Max messages per request. The client repeats the request to move more.
     static final int MAX_COUNT = 10_000;
 
-    /// Bodies in one call, after which no further batch is begun: an answer comes in seconds.
+    /// No new batch starts after this many body bytes, so that the response arrives within seconds.
     private static final long MAX_CALL_BYTES = 64L << 20;
 
     private static final int MAX_BATCH_MESSAGES = 200;
 
-    /// Bodies that are in hand at a time, but for one that is larger itself.
+    /// Max body bytes in flight. A single larger message may exceed it.
     private static final long MAX_BATCH_BYTES = 4L << 20;
 
     private final AdminRequest request;
@@ -81,7 +82,7 @@ final class MessageMover {
     private void nextBatch() {
         batch.clear();
         batchBytes = 0;
-        // Nobody waits for the answer any more: what is moved so far stays so.
+        // Stop if the client has disconnected. Messages already moved stay in the target.
         boolean clientGone = request.http().response().closed();
         if (remaining == 0 || sourceEmpty || clientGone || !stopReason.isEmpty() || movedBytes >= MAX_CALL_BYTES) {
             finish();
@@ -123,7 +124,8 @@ final class MessageMover {
         session.flush();
     }
 
-    /// The message as it stands, for one queue and not for whoever else its exchange would reach.
+    /// Copies the message unchanged. It is published only to the target queue, not routed through
+    /// its exchange.
     private static ComposedMessage copy(StoredMessage message) {
         MessageProperties properties = MessageJson.properties(message);
         byte[] body = new byte[message.bodyBytes()];
@@ -137,9 +139,9 @@ final class MessageMover {
                 null);
     }
 
-    /// Its time to live begins anew.
+    /// Returns the message's TTL, which restarts in the target queue.
     private static long ttlMs(@Nullable String expiration) {
-        // Whoever published it was held to a number.
+        // The expiration was validated as a number when the message was published.
         return expiration == null ? -1 : Long.parseLong(expiration);
     }
 

@@ -12,17 +12,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Finds messages that have a text in payload, routing key, exchange, headers or other properties. Letters from A to Z count as their small ones; whatever else there
-/// is has to be the same.
+/// Finds messages that contain a string in their body, routing key, exchange, headers or other
+/// properties. The match is case-insensitive for ASCII letters and exact for all other characters.
 final class MessageSearch {
 
     private MessageSearch() {}
 
-    /// What is answered: `items`, and how many messages were `looked` at.
+    /// Returns the response: the matching `items`, and the number of messages scanned as `looked`.
     ///
-    /// @param messages the next ones of a queue
-    /// @param query empty: any message will do
-    /// @param count of those that are shown, at most
+    /// @param messages the messages at the head of a queue
+    /// @param query the string to find; if empty, every message matches
+    /// @param count the max number of results
     static Map<String, Object> search(List<Delivery> messages, String query, int count, int bodyBytes) {
         byte[] needle = query.getBytes(StandardCharsets.UTF_8);
         for (int i = 0; i < needle.length; i++) {
@@ -56,7 +56,7 @@ final class MessageSearch {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// @param haystack stays as it is
+    /// @param haystack not modified
     private static boolean contains(ByteBuffer haystack, byte[] needle) {
         int end = haystack.limit() - needle.length;
         for (int at = haystack.position(); at <= end; at++) {

@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// What the calls on messaging share: whether there is messaging, the virtual host that a call names, and answers.
+/// Shared helpers for the messaging routes: checks that messaging is available, resolves the
+/// virtual host and queue, and maps outcomes to responses.
 ///
-/// @param messaging `null`: this node serves none
+/// @param messaging `null` if this node serves no messaging
 record MessagingCallSupport(@Nullable Messaging messaging) {
 
     static final int BODY_BYTES = 256 << 10;
@@ -27,12 +28,12 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
     private static final String DEFAULT_VHOST = "/";
     private static final Pattern ERLANG_BINARY = Pattern.compile("<<\"([^\"]*)\">>");
 
-    /// A call with messaging at hand.
+    /// Handles a request once messaging is known to be available.
     interface MessagingHandler {
         void run(AdminRequest request, Messaging messaging) throws BadRequestException;
     }
 
-    /// A call on what is in the virtual host that the query names.
+    /// Handles a request for the virtual host named in the query.
     interface VhostHandler {
         void run(AdminRequest request, Messaging messaging, VhostView vhost)
                 throws BadRequestException;
@@ -77,7 +78,8 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
         return request.query(name, "false").equals("true");
     }
 
-    /// The queue that the path names; answers and gives `null` if there is none, or if it belongs to one connection.
+    /// Returns the queue named in the path. Sends an error and returns `null` if it does not exist
+    /// or is exclusive.
     static @Nullable QueueView findNonExclusiveQueue(AdminRequest request, VhostView vhost) {
         return findNonExclusiveQueue(request, vhost, request.pathParam(0));
     }
@@ -95,7 +97,8 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
         return queue;
     }
 
-    /// The queue that the path names, also if it belongs to one connection; answers and gives `null` if there is none.
+    /// Returns the queue named in the path, even if it is exclusive. Sends an error and returns
+    /// `null` if it does not exist.
     static @Nullable QueueView findQueue(AdminRequest request, VhostView vhost) {
         return findQueue(request, vhost, request.pathParam(0));
     }
@@ -125,8 +128,7 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
         change(request, messaging, change, description, "");
     }
 
-    /// As [#change]; a change that found nothing to remove is answered with 404 and the sentence
-    /// `notFoundMessage`.
+    /// Like [#change], but responds with 404 and `notFoundMessage` if there was nothing to remove.
     static void remove(
             AdminRequest request,
             Messaging messaging,
@@ -170,7 +172,8 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                         });
     }
 
-    /// The sentences are RabbitMQ's, and some of them quote text as Erlang does: `<<"text">>`.
+    /// Rewrites Erlang's `<<"text">>` quoting, which some of the RabbitMQ-compatible messages use,
+    /// as `'text'`.
     private static String stripErlangQuotes(String message) {
         return ERLANG_BINARY.matcher(message).replaceAll("'$1'");
     }
@@ -183,7 +186,8 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
         };
     }
 
-    /// Whether there is such a user, or the guest of a node without users; answers if not.
+    /// Returns whether the user exists, or is `guest` on a node without users. Otherwise responds
+    /// with 404.
     static boolean requireUser(AdminRequest request, AccessControl access, String user) {
         boolean guest = !access.isAuthRequired() && user.equals(AccessLimits.GUEST);
         if (guest || access.user(user).isPresent()) {

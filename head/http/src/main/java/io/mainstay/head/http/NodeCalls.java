@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What concerns the node as a whole: health, metrics, overview, and the description of the API itself.
+/// Node-wide routes: health checks, metrics, overview, history and the OpenAPI description.
 final class NodeCalls {
 
     private static final String OPENAPI_FILE = "openapi.yaml";
     private static final int DEFAULT_HISTORY_MS = 600_000;
 
-    /// Series of the history that tell of messaging.
+    /// The history series that expose messaging data.
     private static final Set<String> MESSAGING_SERIES =
             Set.of(
                     "publishedPerSecond",
@@ -75,7 +75,7 @@ final class NodeCalls {
         request.respond(200, fields);
     }
 
-    /// What asks for credentials from the first user on.
+    /// Returns the protocols that require credentials once the first user exists.
     static List<String> headsClosedByUsers(AdminServices services) {
         List<String> closed = new ArrayList<>(List.of("messaging"));
         if (services.overview().get().get("addresses") instanceof Map<?, ?> heads) {
@@ -88,7 +88,7 @@ final class NodeCalls {
         return !request.principal().name().isEmpty() || !services.access().isAuthRequired();
     }
 
-    /// Long steps reach back a day, short ones an hour.
+    /// Long steps cover the last day, short steps the last hour.
     private void history(AdminRequest request) throws BadRequestException {
         int lastMs = request.query("lastMs", DEFAULT_HISTORY_MS, NodeHistory.DAY_MS);
         int defaultStepMs = lastMs <= NodeHistory.HOUR_MS ? NodeHistory.STEP_MS : NodeHistory.LONG_STEP_MS;

@@ -21,18 +21,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// `/api/v1/messaging/queues`.
+/// `/api/v1/messaging/queues`: lists, declares, purges and deletes queues.
 final class QueueCalls {
 
     private static final String QUEUES = "/api/v1/messaging/queues";
     private static final String QUEUE = QUEUES + "/{queue}";
 
-    /// Names that are given by the server.
+    /// The prefix of server-generated queue names.
     private static final String RESERVED_PREFIX = "amq.";
 
     private final CounterRateTracker rates;
 
-    /// @param rates of this head's event loop
+    /// @param rates confined to this head's event loop
     QueueCalls(CounterRateTracker rates) {
         this.rates = rates;
     }
@@ -46,7 +46,7 @@ final class QueueCalls {
                 support.vhostRoute(HttpMethod.POST, QUEUE + "/purge", AdminPermission.CHANGE, QueueCalls::purge));
     }
 
-    /// A queue and its figures at the moment of the call: sorting asks for them many times.
+    /// A queue and its stats, captured once per request because sorting reads them repeatedly.
     private record QueueSnapshot(QueueView view, QueueStats stats, boolean up, @Nullable QueuePlacement placement) {
 
         static QueueSnapshot of(QueueView queue, Messaging messaging) {
@@ -95,7 +95,8 @@ final class QueueCalls {
         }
     }
 
-    /// What is in effect, of arguments and policies; what is not limited is left out.
+    /// Returns the effective settings from arguments and policies, omitting limits that are not
+    /// set.
     private static Map<String, @Nullable Object> settingsJson(QueueSettings settings) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         putLimit(fields, "messageTtlMs", settings.messageTtlMs());

@@ -11,13 +11,14 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.Locale;
 
-/// A registration by hand, from the body of `PUT instances/{service}/{id}`.
+/// Parses a manual registration from the body of `PUT instances/{service}/{id}`.
 ///
-/// Nobody beats for it, so its lease is as long as a lease may be, a day, unless the body says less; the same call again begins it
-/// anew. A lease without an end there is not: what is forgotten shall go.
+/// No client sends heartbeats for such an instance, so its lease defaults to the maximum of one
+/// day. Repeating the request restarts the lease. There is no infinite lease, so that forgotten
+/// instances expire.
 final class RegistrationBodyParser {
 
-    /// Three maps of 64 KiB, with room for quotes and escapes.
+    /// Fits three maps of 64 KiB, plus quotes and escapes.
     static final int MAX_BYTES = 512 << 10;
 
     private static final int MAX_LEASE_MS = 86_400_000;
@@ -29,7 +30,8 @@ final class RegistrationBodyParser {
 
     private RegistrationBodyParser() {}
 
-    /// @param key its service is taken in upper case, as Eureka's clients write it: a service is not to be two
+    /// @param key the instance key; its service name is upper-cased, as Eureka clients do, so that
+    ///     one service does not appear under two names
     static InstanceRegistration parse(InstanceKey key, JsonRequestBody body) throws BadRequestException {
         String service = key.service().toUpperCase(Locale.ROOT);
         String host = body.requiredString("host");
@@ -48,7 +50,7 @@ final class RegistrationBodyParser {
                         body.string("ip", host),
                         endpoint(body, "port"),
                         endpoint(body, "securePort"),
-                        // Spring's clients look services up by this name.
+                        // Spring's clients look up services by this name.
                         body.string("vip", service),
                         body.string("secureVip", service),
                         body.string("zone", ""),
@@ -72,7 +74,7 @@ final class RegistrationBodyParser {
         return new Endpoint(port, port > 0);
     }
 
-    /// @param value of a query
+    /// @param value a query parameter
     static int parseWeight(String value) throws BadRequestException {
         if (value.matches("[0-9]{1,5}") && Integer.parseInt(value) <= MAX_WEIGHT) {
             return Integer.parseInt(value);

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/// `/api/v1/registry/…`: what is registered, and what an operator changes of it.
+/// `/api/v1/registry/…`: shows registered services and instances, and applies operator changes.
 final class RegistryCalls {
 
     private static final String ROOT = "/api/v1/registry";
@@ -80,12 +80,14 @@ final class RegistryCalls {
         return new InstanceKey(request.namespace(), normalizeService(request.pathParam(0)), request.pathParam(1));
     }
 
-    /// Names of services are kept in upper case, as Eureka has them; people type them as they like.
+    /// Service names are stored in upper case, as in Eureka, but operators can type them in any
+    /// case.
     private static String normalizeService(String service) {
         return service.toUpperCase(Locale.ROOT);
     }
 
-    /// Those that hold services, and those that the caller may take for granted: its own, or `default`.
+    /// Lists the namespaces that the caller can read: those with services, plus `default` and the
+    /// caller's own even if empty.
     private void listNamespaces(AdminRequest request) {
         ClientPrincipal principal = request.principal();
         TreeSet<String> names = new TreeSet<>(registry.namespaces());
@@ -205,7 +207,7 @@ final class RegistryCalls {
         registry.overrideWeight(key, ServiceRegistry.OWNER_WEIGHT, responder(request, "weight of " + key + " cleared"));
     }
 
-    /// Of one service, or of all in the namespace.
+    /// Releases eviction protection for one service, or for all services in the namespace.
     private void releaseProtection(AdminRequest request) throws BadRequestException {
         String namespace = request.namespace();
         String requested = normalizeService(request.query("service", ""));
@@ -225,7 +227,7 @@ final class RegistryCalls {
                     namespace,
                     service,
                     outcome -> {
-                        // A service that is gone meanwhile holds nothing.
+                        // A service that has disappeared in the meantime has nothing to release.
                         if (remaining.decrementAndGet() == 0) {
                             response.accept(requested.isEmpty() ? new ChangeOutcome.Done(0) : outcome);
                         }
@@ -233,8 +235,10 @@ final class RegistryCalls {
         }
     }
 
-    /// The registry knows no longer what the instance said before an operator spoke. One that beats is asked: its next beat is
-    /// refused, as Eureka does it, and it registers anew. Nobody else is there to be asked.
+    /// Chooses the status to set when an override is removed; the registry no longer knows the
+    /// status from before it. An instance that sends heartbeats becomes UNKNOWN, so that its next
+    /// heartbeat is rejected, as in Eureka, and it re-registers. Any other instance cannot report
+    /// its status and becomes UP.
     private void statusAfterOverride(InstanceKey key, Consumer<ServiceInstanceStatus> callback) {
         registry.leases(
                 key.namespace(),
@@ -268,7 +272,8 @@ final class RegistryCalls {
                 enabled.equals("true"), responder(request, "protection enabled = " + enabled));
     }
 
-    /// Answers on the request's event loop, and writes what an operator did into the audit log.
+    /// Returns a callback that writes the outcome to the audit log and responds on the request's
+    /// event loop.
     private static Consumer<ChangeOutcome> responder(AdminRequest request, String description) {
         Consumer<ChangeOutcome> response = request.onLoop(outcome -> respond(request, outcome));
         return outcome -> {

@@ -17,8 +17,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 
-/// Changes of a namespace as server-sent events: `change` for each, with the instance as it is after it. A slow client holds one view,
-/// never a queue: what it missed within the delta window comes merged, one change for each instance.
+/// Streams a namespace's registry changes as server-sent events. Each `change` event carries the
+/// instance's new state. A slow client holds only the latest view, never a queue: changes that it
+/// missed within the delta window are merged into one per instance.
 final class RegistryEventStreams {
 
     static final int MAX_STREAMS = 256;
@@ -27,8 +28,7 @@ final class RegistryEventStreams {
     private final BiPredicate<ClientPrincipal, String> authorized;
     private final AtomicInteger openStreams = new AtomicInteger();
 
-    /// @param authorized whether somebody may see a namespace; asked again before each change is
-    ///     told
+    /// @param authorized whether a user can read a namespace; re-checked before changes are sent
     RegistryEventStreams(ServiceRegistry registry, BiPredicate<ClientPrincipal, String> authorized) {
         this.registry = registry;
         this.authorized = authorized;
@@ -44,7 +44,7 @@ final class RegistryEventStreams {
         HttpServerResponse response = request.http().response();
         response.setChunked(true)
                 .putHeader("Content-Type", "text/event-stream")
-                // A proxy such as nginx would keep events until it has some kilobytes of them.
+                // Otherwise a proxy such as nginx buffers events until it has several kilobytes.
                 .putHeader("X-Accel-Buffering", "no")
                 .putHeader("Cache-Control", "no-store");
         ClientStream stream =
@@ -62,7 +62,8 @@ final class RegistryEventStreams {
                 });
     }
 
-    /// One client. `offer` may be called on any thread; the rest runs on the connection's event loop.
+    /// The event stream of one client. `offer` can be called on any thread; everything else runs on
+    /// the connection's event loop.
     private static final class ClientStream {
         private final HttpServerResponse response;
         private final BooleanSupplier authorized;

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// What gateways tell services beside the request, such as keys, is nothing for those who may only look at routes: they see the names of headers and parameters.
+/// Redacts the values that gateway filters add to upstream requests, such as API keys. Users who
+/// can only read routes see just the header and parameter names.
 enum RouteRedactor {
-    /// Everything is seen.
+    /// Redacts nothing.
     NONE,
     VALUES;
 
@@ -32,7 +33,7 @@ enum RouteRedactor {
         return AdminPermission.CHANGE.isGrantedTo(principal.role()) ? NONE : VALUES;
     }
 
-    /// A filter as text.
+    /// Formats a filter, with sensitive values redacted.
     String redactFilter(Clause filter) {
         if (this == NONE || !SENSITIVE_FILTERS.contains(filter.name())) {
             return filter.text();
@@ -50,12 +51,12 @@ enum RouteRedactor {
         return new Clause(filter.name(), args).text();
     }
 
-    /// The same of one that is text already.
+    /// Redacts a filter that is already formatted.
     String redactFilter(String text) {
         return this == NONE ? text : redactFilter(Clause.of(text));
     }
 
-    /// What a filter has changed of a request, as lines with `+` and `-`.
+    /// Redacts a filter's changes to a request, given as lines that start with `+` or `-`.
     List<String> redactChanges(List<String> lines) {
         return this == NONE
                 ? lines
@@ -65,7 +66,7 @@ enum RouteRedactor {
                         .toList();
     }
 
-    /// An address or a request line, of which the query may have been added.
+    /// Redacts the query of a URL or request line, because a filter may have added it.
     String redactQuery(String text) {
         return this == NONE ? text : QUERY.matcher(text).replaceFirst("?" + MASK);
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// `/api/v1/registry/subscribers`: who is told of changes over the streaming protocol, and how far behind they are.
+/// `/api/v1/registry/subscribers`: lists the subscribers of the streaming protocol and their lag.
 final class SubscriberCalls {
 
     private static final int DEFAULT_LIMIT = 100;

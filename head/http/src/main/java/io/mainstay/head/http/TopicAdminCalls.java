@@ -21,9 +21,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Topics and consumer groups below `/api/v1/messaging`.
+/// Manages topics and consumer groups under `/api/v1/messaging`.
 ///
-/// @param logs `null`: this node serves no topics; `groups` likewise
+/// @param logs `null` if this node serves no topics, as is `groups`
 record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin groups) {
 
     private static final String TOPICS = "/api/v1/messaging/topics";
@@ -121,7 +121,7 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
         request.respond(200, response);
     }
 
-    /// Makes the topic, or gives one that is there more partitions and the settings that are named.
+    /// Creates the topic or, if it exists, adds partitions and applies the given settings.
     private static void put(AdminRequest request, TopicStore logs) {
         request.readBody(
                 MessagingCallSupport.BODY_BYTES,

@@ -17,7 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Records of a topic, for people: from an offset or a time on, with a key or any. Nobody's place moves.
+/// Lets operators browse a topic partition's records from an offset or a time, optionally filtered
+/// by key. No consumer offset changes.
 final class TopicRecordCalls {
 
     private static final int DEFAULT_COUNT = 20;
@@ -59,7 +60,7 @@ final class TopicRecordCalls {
         logs.search(search).thenAccept(response);
     }
 
-    /// Of the latest ones, too, the oldest comes first.
+    /// `latest` starts `count` records before the end, so the oldest record still comes first.
     private static long startOffset(String from, PartitionOffsets position, int count) {
         return switch (from) {
             case "earliest" -> position.start();
@@ -119,7 +120,7 @@ final class TopicRecordCalls {
         return fields;
     }
 
-    /// As text, or in hexadecimal digits if it is none.
+    /// Returns the bytes as UTF-8 text, or as hex if they are not valid UTF-8.
     private static String textOrHex(byte[] bytes) {
         String text = MessageJson.decodeUtf8(ByteBuffer.wrap(bytes), true);
         return text == null ? "0x" + HexFormat.of().formatHex(bytes) : text;

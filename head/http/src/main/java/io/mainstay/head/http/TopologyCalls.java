@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Virtual hosts, exchanges, bindings, policies and permissions below `/api/v1/messaging`.
+/// Manages virtual hosts, exchanges, bindings, policies and permissions under `/api/v1/messaging`.
 final class TopologyCalls {
 
     private static final String BASE = "/api/v1/messaging/";
@@ -281,7 +281,8 @@ final class TopologyCalls {
                 .formatted(kind, request.pathParam(0), vhost.name());
     }
 
-    /// Those that leave `source`, or lead to `destination`, a queue or (`toExchange=true`) an exchange; or all.
+    /// Returns the bindings that match the query's `source` and `destination`, or all if it has
+    /// neither. The destination is a queue, or an exchange with `toExchange=true`.
     private static List<BindingView> findBindings(AdminRequest request, VhostView vhost)
             throws BadRequestException {
         String source = request.query("source", "");
@@ -395,7 +396,7 @@ final class TopologyCalls {
         return fields;
     }
 
-    /// @param type default one of queues, `null`: as it is
+    /// @param type the default queue type; `null` keeps the current one
     private static void putVhost(
             AdminRequest request, Messaging messaging, String description, @Nullable String type)
             throws BadRequestException {

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// `/api/v1/transactions`: transactions across services, seen and mended by people.
+/// `/api/v1/transactions`: lets operators inspect and repair distributed transactions.
 final class TransactionCalls {
 
     private static final int DEFAULT_LIMIT = 100;
@@ -125,7 +125,7 @@ final class TransactionCalls {
                                 .toList()));
     }
 
-    /// What people look for, beside a status.
+    /// The values of the `state` query parameter, which filters in addition to `status`.
     private enum StateFilter {
         OPEN(each -> !each.hasEnded()),
         HELD_UP(GlobalTransaction::isStalled),
@@ -148,7 +148,7 @@ final class TransactionCalls {
                                                 || branch.backward().target().contains(text));
     }
 
-    /// `null` if the query does not say.
+    /// Returns `null` if the parameter is missing.
     private static <E extends Enum<E>> @Nullable E queryEnum(
             AdminRequest request, String name, E[] values) throws BadRequestException {
         String text = request.query(name, "");

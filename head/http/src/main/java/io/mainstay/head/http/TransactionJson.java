@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Transactions as the admin API shows them.
+/// Converts distributed transactions to the admin API's JSON.
 final class TransactionJson {
 
     private TransactionJson() {}

@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// `/api/v1/users` and `/api/v1/users/{user}`. A password that the node makes up is in the answer of that call and never again.
+/// `/api/v1/users` and `/api/v1/users/{user}`: manages users. A generated password is returned
+/// once, in the response, and can never be read again.
 final class UserCalls {
 
     private static final int BODY_BYTES = 4 << 10;
@@ -30,9 +31,10 @@ final class UserCalls {
     private final @Nullable Messaging messaging;
     private final Supplier<List<String>> portsClosedByNewUser;
 
-    /// @param protectLastUser the last user may not go: without one nobody could enter any more
-    /// @param messaging where users have permissions and limits, too; `null`: there is none
-    /// @param portsClosedByNewUser the open ports that a new user closes who is not a CLIENT
+    /// @param protectLastUser whether to reject deleting the last user, which would lock out all
+    ///     clients
+    /// @param messaging holds the users' messaging permissions and limits; `null` without messaging
+    /// @param portsClosedByNewUser the open ports that creating a non-CLIENT user closes
     UserCalls(
             AccessControl access,
             boolean protectLastUser,
@@ -125,7 +127,7 @@ final class UserCalls {
                         request, "new user " + name + " = " + role + namespaceSuffix(namespaces), 201, fields));
     }
 
-    /// For the audit log.
+    /// Formats the namespaces for the audit log.
     private static String namespaceSuffix(List<String> namespaces) {
         return namespaces.isEmpty() ? "" : " in " + String.join(", ", namespaces);
     }

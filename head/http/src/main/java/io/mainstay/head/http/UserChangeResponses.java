@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The one table from outcomes of changes of users to answers.
+/// Maps the outcomes of user and access changes to HTTP responses.
 final class UserChangeResponses {
 
     private UserChangeResponses() {}
@@ -15,7 +15,8 @@ final class UserChangeResponses {
         request.respondError(412, "exists", message, "the same request without If-None-Match, which updates it");
     }
 
-    /// Answers with `extraFields` and the revision, and leaves a line in the audit log.
+    /// Returns a callback that writes the outcome to the audit log and, on success, responds with
+    /// `extraFields` and the revision.
     static Consumer<AccessOutcome> responder(
             AdminRequest request, String description, int status, Map<String, Object> extraFields) {
         Consumer<AccessOutcome> response =

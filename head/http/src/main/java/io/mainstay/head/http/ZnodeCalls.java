@@ -25,7 +25,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/v1/coordination/znodes`: the tree that ZooKeeper's clients use, for people. They see and change all of it, whatever access lists say.
+/// `/api/v1/coordination/znodes`: lets operators read and change the tree that ZooKeeper clients
+/// use. ACLs do not apply to these requests.
 final class ZnodeCalls {
 
     private static final int DEFAULT_LIMIT = 100;
@@ -34,7 +35,7 @@ final class ZnodeCalls {
     private static final List<Acl> OPEN_ACL = List.of(new Acl(Acl.ALL, AclIdentity.ANYONE));
     private static final List<AclIdentity> OPERATOR_IDENTITY = List.of(AclIdentity.SUPER);
 
-    /// The heap that a recursive deletion takes for each znode, beside two copies of its path.
+    /// The heap that a recursive delete needs per znode, in addition to two copies of its path.
     private static final int DELETION_BYTES = 200;
 
     private static final long MAX_DELETION_BYTES = Runtime.getRuntime().maxMemory() / 4;
@@ -59,7 +60,7 @@ final class ZnodeCalls {
         return path;
     }
 
-    /// A znode and a part of its children, by name.
+    /// Shows a znode and one page of its children, sorted by name.
     private void show(AdminRequest request, Coordination coordination) throws BadRequestException {
         String path = parsePath(request);
         String after = request.query("after", "");
@@ -119,7 +120,7 @@ final class ZnodeCalls {
         return fields;
     }
 
-    /// `null`: the bytes are no text.
+    /// Returns `null` if the bytes are not valid UTF-8.
     private static @Nullable String decodeUtf8(byte[] data) {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(data)).toString();
@@ -128,7 +129,7 @@ final class ZnodeCalls {
         }
     }
 
-    /// Makes a znode or changes its data. With `If-None-Match: *` only the first.
+    /// Creates a znode or sets its data. With `If-None-Match: *`, only creates.
     private void put(AdminRequest request, Coordination coordination) throws BadRequestException {
         String path = parsePath(request);
         request.readBody(
@@ -189,7 +190,7 @@ final class ZnodeCalls {
         }
     }
 
-    /// Empty if the body does not say.
+    /// Parses the ACL; empty if the body has none.
     static List<Acl> access(JsonRequestBody body) throws BadRequestException {
         List<Acl> all = new ArrayList<>();
         for (JsonRequestBody entry : body.objects("access", MAX_ACL_ENTRIES)) {
@@ -210,7 +211,7 @@ final class ZnodeCalls {
         }
     }
 
-    /// With `all=true` also what is below it, in one step.
+    /// Deletes a znode. With `all=true`, atomically deletes its subtree too.
     private void delete(AdminRequest request, Coordination coordination)
             throws BadRequestException {
         String path = parsePath(request);

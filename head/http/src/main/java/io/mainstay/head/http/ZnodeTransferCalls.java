@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// `/api/v1/coordination/znodes/import` and `/export`: znodes in bulk, with their full stats.
+/// `/api/v1/coordination/znodes/import` and `/export`: transfers znodes in bulk, with their full
+/// stats.
 ///
-/// Both use the same JSON form of a znode. Paths travel in the body, since they may be longer than
-/// a URL can be.
+/// Both use the same JSON format for a znode. Paths are sent in the body, because they may be too
+/// long for a URL.
 final class ZnodeTransferCalls {
 
     private static final int MAX_ZNODES = 1_000;

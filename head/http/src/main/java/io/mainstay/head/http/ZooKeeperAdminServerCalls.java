@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// `/commands`: what monitors ask of ZooKeeper's admin server.
+/// `/commands`: serves the ZooKeeper AdminServer commands that monitoring tools use.
 final class ZooKeeperAdminServerCalls {
 
     private final Supplier<@Nullable ZooKeeperAdminCommands> commands;
 
-    /// @param commands `null`: nobody speaks ZooKeeper's protocol here
+    /// @param commands supplies `null` if this node has no ZooKeeper listener
     ZooKeeperAdminServerCalls(Supplier<@Nullable ZooKeeperAdminCommands> commands) {
         this.commands = commands;
     }
@@ -31,7 +31,7 @@ final class ZooKeeperAdminServerCalls {
         request.respond(200, Map.of("commands", service == null ? List.of() : service.names()));
     }
 
-    /// In ZooKeeper's form, errors too.
+    /// Runs a command. Results and errors use ZooKeeper's format.
     private void execute(AdminRequest request) {
         String name = request.pathParam(0);
         ZooKeeperAdminCommands service = commands.get();

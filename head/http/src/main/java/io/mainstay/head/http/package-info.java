@@ -1,4 +1,5 @@
-/// The admin API, health and metrics. Start with [HttpHead].
+/// Serves the admin API, health checks, metrics and the console over HTTP. Start with [HttpHead];
+/// [AdminCalls] routes each request to one of the `...Calls` classes.
 @NullMarked
 package io.mainstay.head.http;
 

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// What users of messaging close of the admin API, and what is closed by name.
+/// Tests which admin routes require authentication once messaging users exist, and closing ports by
+/// name.
 class AccessCallsTest {
 
     private static final String REGISTRATION = "{\"host\":\"127.0.0.1\",\"port\":8080}";
@@ -35,7 +36,7 @@ class AccessCallsTest {
         api.close();
     }
 
-    /// As RabbitMQ's management and definitions do it.
+    /// Creates a user as RabbitMQ's management API and definitions import do.
     private CompletableFuture<AccessOutcome> messagingUser(String name, String... tags) {
         CompletableFuture<AccessOutcome> made = new CompletableFuture<>();
         api.access.putTaggedUser(
@@ -74,7 +75,7 @@ class AccessCallsTest {
                     .as(closed)
                     .isEqualTo(200);
         }
-        // Nobody becomes an admin, or gets the password of one, where nobody is asked who they are.
+        // An unauthenticated client cannot become an admin or obtain an admin's password.
         assertThat(api.put("/users/me", "{\"role\":\"ADMIN\"}").status()).isEqualTo(401);
         assertThat(api.put("/users/rabbit/password", "{}").status()).isEqualTo(401);
         assertThat(api.put("/users/rabbit/tokens/x", "{}").status()).isEqualTo(401);

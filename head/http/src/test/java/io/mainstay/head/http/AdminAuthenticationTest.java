@@ -21,7 +21,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Who gets in: roles, names of the host, other sites, sessions; and what the audit log says of it.
+/// Tests admin API access control (roles, the `Host` header, cross-site requests, sessions) and the
+/// audit log.
 class AdminAuthenticationTest {
 
     @TempDir Path directory;

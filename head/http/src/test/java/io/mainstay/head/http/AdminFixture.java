@@ -47,7 +47,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// The admin API over real domains, raft groups and a real disk, on a free port of loopback.
+/// Runs the admin API on a free loopback port, over real domains, raft groups and disk.
 final class AdminFixture implements AutoCloseable {
 
     static final String ROOT_PASSWORD = "root password";
@@ -60,7 +60,7 @@ final class AdminFixture implements AutoCloseable {
     final MessagingService messaging;
     final RecordingDefinitions definitions = new RecordingDefinitions();
 
-    /// Why publishers are held back.
+    /// The reason why publishers are blocked.
     volatile String alarm = "";
 
     private final Vertx vertx = HttpEventLoops.start(1);
@@ -69,7 +69,7 @@ final class AdminFixture implements AutoCloseable {
     private final RaftGroups groups;
     private final HttpHead head;
 
-    /// An answer; the body is null if it is no JSON.
+    /// An HTTP response; the body is null if it is not JSON.
     record Response(HttpResponse<String> http, JsonNode json) {
         int status() {
             return http.statusCode();
@@ -96,12 +96,13 @@ final class AdminFixture implements AutoCloseable {
         this(directory, true);
     }
 
-    /// @param loopback what the head is told of its address; it listens on loopback anyway
+    /// @param loopback whether the head treats its address as loopback; it always listens on
+    ///     loopback
     AdminFixture(Path directory, boolean loopback) throws Exception {
         this(directory, loopback, null);
     }
 
-    /// @param publicUrl of a proxy that is said to be in front
+    /// @param publicUrl the URL of a simulated reverse proxy
     AdminFixture(Path directory, boolean loopback, @Nullable PublicUrl publicUrl) throws Exception {
         Platform platform = RealPlatform.at(directory);
         journal = SegmentedJournal.open(new JournalConfig(1 << 20, 0), platform);
@@ -188,7 +189,8 @@ final class AdminFixture implements AutoCloseable {
         return "http://127.0.0.1:" + port();
     }
 
-    /// Makes the admin `root` and one user for each other role, named after it in lower case, with the same password.
+    /// Creates the admin `root` and one user per other role, named after the role in lower case.
+    /// All have the same password.
     void createUsers() throws Exception {
         put("/users/root", "{\"password\":\"" + ROOT_PASSWORD + "\"}");
         for (String role : List.of("OPERATOR", "VIEWER", "SERVICE")) {
@@ -232,7 +234,7 @@ final class AdminFixture implements AutoCloseable {
         return send("DELETE", path, "", headers);
     }
 
-    /// @param path below `/api/v1`, or absolute if it begins with two slashes
+    /// @param path relative to `/api/v1`, or absolute if it starts with two slashes
     Response send(String method, String path, String body, String... headers) throws Exception {
         String url = base() + (path.startsWith("//") ? path.substring(1) : "/api/v1" + path);
         HttpRequest.Builder request =
@@ -247,7 +249,8 @@ final class AdminFixture implements AutoCloseable {
         return new Response(response, MAPPER.readTree(json ? response.body() : "{\"text\":\"\"}"));
     }
 
-    /// The first line of the answer to a request as it stands, for headers that no client lets one write.
+    /// Sends a raw request and returns the status line, for headers that HTTP clients do not let a
+    /// caller set.
     String raw(String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {
             socket.setSoTimeout((int) TIMEOUT.toMillis());

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 
-/// What each role may do and what it is answered if it may not. One node for all, since making users is slow by intention.
+/// Checks which routes each role can call, and the status when it cannot. All cases share one node,
+/// because password hashing is deliberately slow.
 class AdminRolePermissionsTest {
 
     private static AdminFixture api;

@@ -244,7 +244,7 @@ class MessagingCallsTest {
         var none = call("GET", "queues/q/messages?find=nothing", "").json();
         assertThat(none.path("items").size()).isZero();
         assertThat(none.path("looked").intValue()).isEqualTo(151);
-        // As many as are wanted end the search.
+        // The search stops after `count` matches.
         var first = call("GET", "queues/q/messages?count=2&find=order", "").json();
         assertThat(first.path("items").size()).isEqualTo(2);
         assertThat(first.path("looked").intValue()).isEqualTo(2);
@@ -276,7 +276,7 @@ class MessagingCallsTest {
                 .isEqualTo("no-queue");
     }
 
-    /// Its body lies in pieces, and is put together for a look as for a move.
+    /// A large body is stored in chunks, and is reassembled for both peek and move.
     @Test
     void largeMessageIsPeekedAndMovedIntact() throws Exception {
         call("PUT", "queues/dead", "");
@@ -293,7 +293,8 @@ class MessagingCallsTest {
         assertThat(payloads("orders")).containsExactly(body);
     }
 
-    /// Among them where a dead letter died, so that it is counted when it dies again.
+    /// That includes the dead-letter history, so that the count continues if the message is
+    /// dead-lettered again.
     @Test
     void movedMessageKeepsRoutingAndProperties() throws Exception {
         call("PUT", "queues/dead", "");

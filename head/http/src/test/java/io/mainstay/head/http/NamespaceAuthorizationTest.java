@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Users who are bound to namespaces, on the admin API.
+/// Tests the admin API with users that are restricted to namespaces.
 class NamespaceAuthorizationTest {
 
     private static final String BODY = "{\"host\":\"h\",\"port\":8080}";

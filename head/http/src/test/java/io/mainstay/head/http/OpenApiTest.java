@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/// The API's description and the API say the same.
+/// Checks that the OpenAPI description matches the implemented API.
 class OpenApiTest {
 
     private static final TreeSet<String> METHODS =
@@ -98,7 +98,7 @@ class OpenApiTest {
             String[] parts = call.split(" ");
             String path = "/" + parts[0].replaceAll("\\{[^}]*}", "x");
             if (path.endsWith("/events")) {
-                // A stream has no end to wait for.
+                // An event stream never completes.
                 continue;
             }
             var response =

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Requests as a proxy sends them that ends TLS before a node on loopback.
+/// Sends requests as a TLS-terminating proxy in front of a loopback node would.
 class ProxiedConsoleTest {
 
     private static final String ORIGIN = "https://mainstay.example";
@@ -46,7 +46,7 @@ class ProxiedConsoleTest {
         api.close();
     }
 
-    /// `Host` is that of the node here, as where a proxy changes it.
+    /// `Host` is the node's own address here, as with a proxy that rewrites it.
     @Test
     void onlyThePublicOriginCanSignInAndWrite() throws Exception {
         Response in = api.send("POST", "/session", SIGN_IN.formatted("root"), "Origin", ORIGIN);
@@ -62,7 +62,7 @@ class ProxiedConsoleTest {
         }
     }
 
-    /// Without TLS a browser would not send a cookie that is marked as secure.
+    /// Without TLS, a browser would not send a Secure cookie.
     @Test
     void clientBypassingProxyGetsUsableCookie() throws Exception {
         Response in = api.send("POST", "/session", SIGN_IN.formatted("root"), "Origin", api.base());
@@ -82,7 +82,7 @@ class ProxiedConsoleTest {
                 .contains(" " + status + " ");
     }
 
-    /// Everybody seems to come from this machine, and the password of guest is known to all.
+    /// Behind a proxy all clients appear local, and guest's password is well known.
     @Test
     void guestIsRejected() throws Exception {
         CompletableFuture<AccessOutcome> made = new CompletableFuture<>();

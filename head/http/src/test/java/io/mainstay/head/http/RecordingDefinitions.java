@@ -11,13 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/// Notes what it is given.
+/// A fake that records the imported file and the importing user.
 final class RecordingDefinitions implements BrokerDefinitions {
 
     @Nullable String loaded;
     @Nullable String user;
 
-    /// What the file brings.
+    /// Simulates the effects of the imported file.
     Supplier<CompletableFuture<?>> onLoad = () -> CompletableFuture.completedFuture(null);
 
     @Override

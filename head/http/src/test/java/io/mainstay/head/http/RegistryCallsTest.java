@@ -70,7 +70,7 @@ class RegistryCallsTest {
         assertThat(api.get("/registry/services/Orders").json().path("items").size()).isEqualTo(1);
         assertThat(api.get(STORED.replace("ORDERS", "orders")).status()).isEqualTo(200);
 
-        // Spring's clients look a service up by its virtual address.
+        // Spring's clients look up a service by its virtual address.
         assertThat(
                         api.registry
                                 .instance(new InstanceKey("default", "ORDERS", "o-1"))
@@ -143,7 +143,8 @@ class RegistryCallsTest {
         assertThat(api.delete(STORED + "/status").status()).isEqualTo(200);
         assertThat(api.get(STORED).text("status")).isEqualTo("UP");
 
-        // Who beats is asked: a Eureka client registers again when its beat is refused.
+        // An instance that sends heartbeats must report its status: a Eureka client re-registers
+        // when its heartbeat is rejected.
         api.put(STORED + "/status?value=OUT_OF_SERVICE", "");
         api.registry.renew(new InstanceKey("default", "ORDERS", "o-1"), 0);
         assertThat(api.delete(STORED + "/status").status()).isEqualTo(200);
@@ -225,7 +226,7 @@ class RegistryCallsTest {
             }
             assertThat(line).contains("\"kind\":\"ADDED\"").contains("\"instanceId\":\"o-1\"");
 
-            // From now on nobody is anonymous.
+            // From here on, anonymous access is rejected.
             api.createUsers();
             api.delete(STORED, AdminFixture.root());
             while (line != null) {

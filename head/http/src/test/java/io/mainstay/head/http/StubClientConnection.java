@@ -9,12 +9,12 @@ import io.mainstay.messaging.message.FieldTable;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// A connection as a head would show it, with one channel and one consumer.
+/// A fake client connection with one channel and one consumer.
 final class StubClientConnection implements ClientConnection {
 
     private static final String NAME = "127.0.0.1:40000 -> 127.0.0.1:5672";
 
-    /// What was asked to be closed: the number of a channel, and why.
+    /// The recorded close requests: the channel number and the reason.
     final List<String> closed = new CopyOnWriteArrayList<>();
 
     @Override

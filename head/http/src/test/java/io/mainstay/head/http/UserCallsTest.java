@@ -93,7 +93,7 @@ class UserCallsTest {
         assertThat(api.put("/users/viewer", "{\"role\":\"OPERATOR\"}", root).status())
                 .isEqualTo(200);
         assertThat(api.get("/users/viewer", root).text("role")).isEqualTo("OPERATOR");
-        // The password stayed.
+        // The password is unchanged.
         assertThat(api.get("/overview", AdminFixture.as("viewer")).status()).isEqualTo(200);
 
         assertThat(api.put("/users/viewer", "{\"role\":\"VIEWER\"}", with(root, CREATE_ONLY)).status())

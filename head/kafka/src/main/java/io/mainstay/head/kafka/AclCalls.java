@@ -33,7 +33,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Makes, lists and deletes ACLs, for an admin. [KafkaAclAuthorizer] goes by them.
+/// Handles CreateAcls, DescribeAcls and DeleteAcls, which require the admin role.
+/// [KafkaAclAuthorizer] enforces the ACLs.
 record AclCalls(AclStore acls) {
 
     private static final Logger AUDIT = LoggerFactory.getLogger("audit");
@@ -81,7 +82,7 @@ record AclCalls(AclStore acls) {
                         });
     }
 
-    /// Control characters are replaced, so that no name forges a line.
+    /// Writes the audit log line. Replaces control characters, so that a name cannot forge a line.
     private static void audit(KafkaCall call, String action, Collection<KafkaAcl> acls, String problem) {
         String names = acls.stream().limit(MAX_AUDITED_ACLS).map(KafkaAcl::toString).collect(joining(", "));
         AUDIT.info(
@@ -97,7 +98,8 @@ record AclCalls(AclStore acls) {
         return Errors.COORDINATOR_NOT_AVAILABLE.code();
     }
 
-    /// What would never have an effect is refused, so that nobody relies on it.
+    /// Returns an error message, or `null` if the ACL is valid. Rejects ACLs that could never take
+    /// effect, so that no operator relies on them.
     private static @Nullable String validate(KafkaAcl acl) {
         if (!RESOURCES.contains(acl.resource())) {
             return "ACLs apply to topics, groups and transactional ids only; cluster-wide permissions come from user roles";
@@ -135,7 +137,7 @@ record AclCalls(AclStore acls) {
                         request.permissionType());
         DescribeAclsResponseData response = new DescribeAclsResponseData();
         DescribeAclsResource last = null;
-        // They are in the order of their resources.
+        // The ACLs are sorted by resource.
         for (KafkaAcl acl : acls.current().all()) {
             if (!filter.matches(acl)) {
                 continue;
@@ -217,7 +219,7 @@ record AclCalls(AclStore acls) {
                         });
     }
 
-    /// Names that are `null`, and numbers for "any", fit all.
+    /// An ACL filter. A `null` name or an `ANY` code matches everything.
     private record Filter(
             byte resource,
             @Nullable String name,

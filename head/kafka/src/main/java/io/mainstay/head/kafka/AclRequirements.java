@@ -61,10 +61,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/// What a request asks of which topics, groups and producers' names, as Kafka's documentation of its ACLs has it.
+/// Lists the ACL operations that a request needs on topics, groups and transactional ids, following
+/// Kafka's authorization documentation.
 final class AclRequirements {
 
-    /// @param operation one of [KafkaAcl]
+    /// @param operation an operation code from [KafkaAcl]
     record Requirement(byte operation, byte resource, String name) {}
 
     private final TopicsView topics;
@@ -74,7 +75,7 @@ final class AclRequirements {
         this.topics = topics;
     }
 
-    /// @return `null` for a request that is not known here: then it is better not to let it pass
+    /// @return `null` for an unknown request type, which the caller should deny
     static @Nullable List<Requirement> of(ApiMessage request, TopicsView topics) {
         AclRequirements all = new AclRequirements(topics);
         boolean known =
@@ -86,7 +87,7 @@ final class AclRequirements {
         return known ? all.requirements : null;
     }
 
-    /// A topic's name, whichever way the request names it; `null`: there is none with that id.
+    /// Returns the name of a topic given by name or id, or `null` if the id is unknown.
     static @Nullable String topicName(TopicsView topics, @Nullable String name, Uuid id) {
         if (name != null && !name.isEmpty()) {
             return name;
@@ -149,10 +150,10 @@ final class AclRequirements {
             }
             case AlterPartitionReassignmentsRequestData move ->
                     move.topics().forEach(each -> requireTopic(KafkaAcl.ALTER, each.name()));
-            // What may not be seen is left out of the answer.
+            // Unauthorized entries are removed from the response.
             case DescribeLogDirsRequestData _ -> {}
             case ListPartitionReassignmentsRequestData _ -> {}
-            // How clients begin.
+            // Every client needs these to bootstrap.
             case ApiVersionsRequestData _ -> {}
             case DescribeClusterRequestData _ -> {}
             case DescribeQuorumRequestData _ -> {}
@@ -220,7 +221,8 @@ final class AclRequirements {
         }
     }
 
-    /// The node creates a group's dead letter topic and writes to it on behalf of the user who names it.
+    /// The node creates a group's dead letter topic and writes to it on behalf of the user who
+    /// names it.
     private void requireDeadLetterTopic(byte type, String key, @Nullable String value) {
         if (GroupConfigs.isGroup(type)
                 && key.equals(GroupSetting.DEAD_LETTER_TOPIC.key())
@@ -268,7 +270,7 @@ final class AclRequirements {
                     describe.groupIds().forEach(each -> requireGroup(KafkaAcl.DESCRIBE, each));
             case DeleteGroupsRequestData delete ->
                     delete.groupsNames().forEach(each -> requireGroup(KafkaAcl.DELETE, each));
-            // What may not be seen is left out of the answer.
+            // Unauthorized entries are removed from the response.
             case ListGroupsRequestData _ -> {}
             default -> {
                 return false;

@@ -2,12 +2,13 @@ package io.mainstay.head.kafka;
 
 import org.jspecify.annotations.Nullable;
 
-/// Where clients are told to connect to.
+/// The address that clients are instructed to connect to.
 ///
-/// @param port 0: the one that they used
+/// @param port the port, or 0 for the one that the client connected to
 record AdvertisedAddress(String host, int port) {
 
-    /// `host`, `host:port`, or an IPv6 address in brackets with or without a port; `null` if it is none of them.
+    /// Parses `host`, `host:port`, or a bracketed IPv6 address with an optional port. Returns
+    /// `null` if the text is invalid.
     static @Nullable AdvertisedAddress parse(String text) {
         int colon = text.lastIndexOf(':');
         boolean withPort = colon > text.lastIndexOf(']') && colon >= 0;

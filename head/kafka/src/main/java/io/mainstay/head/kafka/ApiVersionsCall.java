@@ -16,10 +16,11 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Which requests there are, in which versions: the first question of every client.
+/// Handles ApiVersions, every client's first request, by listing the supported API keys and
+/// versions.
 record ApiVersionsCall(KafkaRequestDispatcher dispatcher, ProducerTransactions transactions, int node) {
 
-    /// Kafka's feature flags, each with the level at which a node behaves.
+    /// Kafka's feature flags, each with the level that a node implements.
     private static final Map<String, Integer> FEATURES =
             Map.of("metadata.version", 33, "group.version", 1, "share.version", 2);
 
@@ -29,7 +30,7 @@ record ApiVersionsCall(KafkaRequestDispatcher dispatcher, ProducerTransactions t
             call.respond(new ApiVersionsResponseData().setErrorCode(Errors.INVALID_REQUEST.code()));
             return;
         }
-        // From version 5 on a client may say which broker it expects at this address.
+        // From version 5 on, a client may state which broker it expects at this address.
         ApiVersionsRequestData request = call.data(ApiVersionsRequestData.class);
         if (request.clusterId() != null
                 && !(request.clusterId().equals(dispatcher.config().clusterId())
@@ -38,8 +39,7 @@ record ApiVersionsCall(KafkaRequestDispatcher dispatcher, ProducerTransactions t
                     new ApiVersionsResponseData().setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
             return;
         }
-        // A version that is not known is answered in the first one, so that the client can choose
-        // another.
+        // An unsupported version gets a version 0 response, so that the client can choose another.
         Errors error =
                 call.context().header.isApiVersionSupported()
                         ? Errors.NONE
@@ -54,15 +54,15 @@ record ApiVersionsCall(KafkaRequestDispatcher dispatcher, ProducerTransactions t
                             .setApiKey(key.id)
                             .setMinVersion(
                                     key == ApiKeys.PRODUCE
-                                            // Librdkafka does not compress for brokers that do not
-                                            // say so, though it never sends those versions.
+                                            // Librdkafka compresses only if the broker advertises
+                                            // these old versions, although it never sends them.
                                             ? ApiKeys.PRODUCE_API_VERSIONS_RESPONSE_MIN_VERSION
                                             : key.oldestVersion())
                             .setMaxVersion(dispatcher.maxVersion(key)));
         }
         ApiVersionsResponseData response =
                 new ApiVersionsResponseData().setErrorCode(error.code()).setApiKeys(versions);
-        // Clients take new features only with a higher epoch.
+        // Clients accept changed features only with a higher epoch.
         short transactionVersion = (short) (transactions.supportsEpochBump() ? 2 : 1);
         response.setFinalizedFeaturesEpoch(transactionVersion);
         addFeature(response, "transaction.version", transactionVersion);

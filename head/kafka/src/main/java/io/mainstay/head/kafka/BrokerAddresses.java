@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The nodes of the cluster that speak Kafka's protocol, as a client finds them: each at
-/// its address for the listener that the client uses here.
+/// Resolves the addresses of the nodes that serve the Kafka protocol. Each address belongs to the
+/// same listener that the client uses on this node.
 record BrokerAddresses(KafkaConfig config, TopicStore logs) {
 
-    /// Those that can be reached, by number, this one among them.
+    /// Returns the reachable brokers by node id, including this node.
     SortedMap<Integer, AdvertisedAddress> all(KafkaCall call) {
         SortedMap<Integer, AdvertisedAddress> all = new TreeMap<>();
         logs.remoteEndpoints(config.listenerOf(call).id())
@@ -26,12 +26,13 @@ record BrokerAddresses(KafkaConfig config, TopicStore logs) {
         return all;
     }
 
-    /// Of a node; `null` if it cannot be reached.
+    /// Returns a node's address, or `null` if the node is unreachable.
     @Nullable AdvertisedAddress addressOf(int node, KafkaCall call) {
         return node == logs.nodeId() ? localAddress(call) : all(call).get(node);
     }
 
-    /// Where the client finds this node: where it did so before, if nothing else is said.
+    /// Returns this node's advertised address, which defaults to the one that the client connected
+    /// to.
     private AdvertisedAddress localAddress(KafkaCall call) {
         KafkaClientState caller = call.caller();
         AdvertisedAddress advertised = config.listenerOf(call).advertised();

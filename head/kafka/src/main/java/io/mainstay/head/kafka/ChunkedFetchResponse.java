@@ -12,24 +12,26 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Collection;
 
-/// An answer with records that goes out as the client takes it, through buffers that are used again and again: one of the answer's size would be new memory each time, and
-/// a client that reads slowly would hold it. Event loop only.
+/// Streams a response with records through pooled buffers, as fast as the client reads it. One
+/// buffer for the whole response would be a new allocation each time, and a slow client would hold
+/// on to it. Confined to the event loop.
 final class ChunkedFetchResponse implements ChunkedInput<ByteBuf> {
 
-    /// Of what goes to the socket at once, unless it is a single piece: it stays in the processor's cache until then.
+    /// Limit of one socket write, unless a single piece is larger. A chunk of this size stays in
+    /// the CPU cache until it is written.
     static final int CHUNK_BYTES = 128 << 10;
 
     private final ArrayDeque<Piece> parts;
     private final int bytes;
     private int sent;
 
-    /// @param bytes of all parts
+    /// @param bytes the total size of all parts
     ChunkedFetchResponse(Collection<Piece> parts, int bytes) {
         this.parts = new ArrayDeque<>(parts);
         this.bytes = bytes;
     }
 
-    /// As much as goes at once, in a buffer that has nothing to do with its parts.
+    /// Copies the next chunk into a buffer that shares no memory with the parts.
     @Override
     public ByteBuf readChunk(ByteBufAllocator allocator) {
         int size = 0;

@@ -37,7 +37,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/// Describes and changes the settings of topics and groups. Those of a node are read-only.
+/// Describes and alters the configs of topics and groups. Broker configs are read-only.
 record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
 
     // Operations of IncrementalAlterConfigs.
@@ -133,7 +133,7 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
         };
     }
 
-    /// The older request: what it does not name is as usual again.
+    /// Handles the older AlterConfigs, which resets every key that it does not name to its default.
     void legacyAlterConfigs(KafkaCall call) {
         AlterConfigsRequestData request = call.data(AlterConfigsRequestData.class);
         List<AlterConfigsResourceResponse> results = new ArrayList<>();
@@ -207,7 +207,7 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
         }
         boolean isBroker = type == ConfigResource.Type.BROKER.id();
         if (isBroker && changes.values().stream().allMatch(Objects::isNull)) {
-            // Kafka's tools take back limits that a node never had.
+            // Kafka's tools remove throttle limits that a node never had.
             return CompletableFuture.completedFuture(new AlterResult(Errors.NONE, null));
         }
         if (!isTopic(type)) {
@@ -268,7 +268,8 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
                                                 .setResponses(results)));
     }
 
-    /// Checks the operations on one resource, apart from their values; `null` if they are valid.
+    /// Validates the operations on one resource, but not their values. Returns `null` if they are
+    /// valid.
     private static @Nullable AlterResult validateOperations(Collection<AlterableConfig> operations) {
         Set<String> keys = new HashSet<>();
         for (AlterableConfig one : operations) {
@@ -293,7 +294,7 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
         return null;
     }
 
-    /// The value after an operation; `null`: the default.
+    /// Returns the value after an operation, or `null` for the default.
     private static @Nullable String applyOperation(@Nullable TopicView topic, AlterableConfig config) {
         TopicSetting setting = TopicSetting.of(config.name());
         String value = config.value();

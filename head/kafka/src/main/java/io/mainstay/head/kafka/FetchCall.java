@@ -8,14 +8,14 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Records go out, to clients that name all their partitions each time and to those that name [what changes][FetchSession].
+/// Handles Fetch, both full requests and incremental ones that use a [FetchSession].
 record FetchCall(TopicStore logs, TopicResolver topics, ResponseMemory responseMemory, AclStore acls, Clock clock) {
 
     void fetch(KafkaCall call) {
         FetchRequestData request = call.data(FetchRequestData.class);
         KafkaClientState caller = call.caller();
         FetchSession session = caller.fetchSession();
-        // What a client may read is asked of the partitions that its request names.
+        // ACLs are checked only for the partitions that a request names, so ACLs rule out sessions.
         boolean sessionsAllowed = acls.current().isEmpty();
         if (request.sessionEpoch() <= FetchSession.INITIAL_EPOCH) {
             boolean opensSession = request.sessionEpoch() == FetchSession.INITIAL_EPOCH && sessionsAllowed;
@@ -32,7 +32,7 @@ record FetchCall(TopicStore logs, TopicResolver topics, ResponseMemory responseM
         new FetchOperation(this, call, request, session).start();
     }
 
-    /// The client names all its partitions then.
+    /// Responds with a session error, after which the client sends a full request.
     private static void rejectSession(KafkaCall call, Errors error) {
         call.respond(new FetchResponseData().setErrorCode(error.code()));
     }

@@ -33,12 +33,14 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// One fetch: reads partition after partition, and waits for more records if there are fewer than the client wants. On its event loop, but for what it is told.
+/// Executes one Fetch request. Reads the partitions in order, and waits for more records if there
+/// are fewer bytes than the client's minimum. Confined to the event loop, except for read and
+/// change callbacks.
 ///
 /// ```
-/// read what may be new ─ enough, an error, or no time left → answer
-///    ↑  └─ else: wait until one of its partitions changes, or time is over ┐
-///    └──────────────────────────────────────────────────────────────────────┘
+/// read changed partitions ─ enough bytes, an error, or timeout → respond
+///    ↑  └─ else: wait until one of the partitions changes, or the timeout ┐
+///    └────────────────────────────────────────────────────────────────────┘
 /// ```
 final class FetchOperation {
 
@@ -52,7 +54,7 @@ final class FetchOperation {
     private final FetchRequestData request;
     private final FetchSession session;
 
-    /// Whether the client hears of all partitions, not only of those with something new.
+    /// Whether the response lists all partitions, not only the changed ones.
     private final boolean fullResponse;
 
     private final Map<CachedPartition, PartitionResult> results = new LinkedHashMap<>();
@@ -62,14 +64,14 @@ final class FetchOperation {
     private boolean waiting;
     private int bytes;
 
-    /// What the answer may have; 0 while nothing is read for it.
+    /// The memory reserved for the response; 0 while no read is in progress.
     private int maxBytes;
 
     private @Nullable Future<?> timer;
 
-    /// What was found of a partition.
+    /// The result of reading one partition.
     ///
-    /// @param position `null`: it is not there, or not read here
+    /// @param position `null` if the partition does not exist or cannot be read on this node
     private record PartitionResult(PartitionData data, @Nullable PartitionOffsets position) {
 
         boolean hasRecords() {
@@ -107,7 +109,7 @@ final class FetchOperation {
         readNext();
     }
 
-    /// Reads until one read is not answered at once.
+    /// Reads partitions until one read does not complete synchronously.
     private void readNext() {
         while (due.hasNext()) {
             CachedPartition partition = due.next();
@@ -130,7 +132,7 @@ final class FetchOperation {
         }
     }
 
-    /// An outcome that may be there at once, or come on another thread.
+    /// The outcome of a read, which arrives either synchronously or on another thread.
     private static final class PendingRead {
         private @Nullable ReadOutcome outcome;
         private @Nullable Runnable callback;
@@ -142,7 +144,8 @@ final class FetchOperation {
             }
         }
 
-        /// The outcome, or `null`: then `onOutcome` runs when it is there.
+        /// Returns the outcome if it is available. Otherwise returns `null` and runs `onOutcome`
+        /// when it arrives.
         synchronized @Nullable ReadOutcome outcomeOrRegister(Runnable onOutcome) {
             if (outcome == null) {
                 callback = onOutcome;
@@ -171,7 +174,7 @@ final class FetchOperation {
         FetchPartition requested = partition.request();
         int remaining = maxBytes - bytes;
         if (remaining <= 0) {
-            // Its turn comes with the next request.
+            // The response is full, so this partition is read in the next request.
             PartitionOffsets position = calls.logs().leaderOffsets(topic, requested.partition());
             to.accept(
                     position == null
@@ -217,8 +220,8 @@ final class FetchOperation {
                 }
             }
             case OutOfRange(PartitionOffsets position) -> {
-                // A deposed leader must not make a consumer reset an offset that its successor
-                // gave.
+                // A deposed leader must not make a consumer reset an offset that it got from the
+                // new leader.
                 Errors error = epochError(requested, position);
                 fail(data, error == Errors.NONE ? Errors.OFFSET_OUT_OF_RANGE : error);
             }
@@ -238,7 +241,7 @@ final class FetchOperation {
         }
     }
 
-    /// In a fetch every negative epoch means that the client knows none.
+    /// In a fetch, any negative epoch means that the client has none.
     private static Errors epochError(FetchPartition requested, PartitionOffsets position) {
         return TopicResolver.epochError(Math.max(-1, requested.currentLeaderEpoch()), position.leaderEpoch());
     }
@@ -267,7 +270,7 @@ final class FetchOperation {
     }
 
     private void onAllRead() {
-        // What many clients have not taken yet may leave less room than this one wants at least.
+        // Under memory pressure the reservation may be smaller than the client's minimum.
         int minBytes = Math.min(request.minBytes(), Math.max(1, maxBytes / 2));
         if (failed || bytes >= minBytes || timer == null || timer.isDone()) {
             respond();
@@ -286,7 +289,7 @@ final class FetchOperation {
     }
 
     private void onTimeout() {
-        // Whoever reads at the moment sees that the time is over and answers.
+        // A read in progress notices the timeout itself and responds.
         if (!finished && waiting) {
             respond();
         }

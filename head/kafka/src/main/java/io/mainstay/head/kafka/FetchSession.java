@@ -22,29 +22,34 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Which partitions a client reads over one connection, and from where. It names them once, and
-/// then those that change; it is told of those that have something new. So thousands of partitions
-/// of which few get records cost as much as those few. Each request has the next number, from 1 on.
+/// An incremental fetch session: the partitions that a client reads over one connection, and their
+/// offsets.
 ///
-/// Without an id it lives for one request. Event loop only, but for [#queued].
+/// The client lists all partitions once, and afterwards only those that change. Responses list only
+/// the partitions with something new. Thousands of mostly idle partitions therefore cost as much as
+/// the few active ones. Each request carries the next epoch, starting at 1.
+///
+/// A session with id 0 lasts for one request. Confined to the event loop, except for
+/// [#onPartitionChanged].
 final class FetchSession implements AutoCloseable {
 
-    /// The number of a request that opens one.
+    /// The epoch of a request that opens a session.
     static final int INITIAL_EPOCH = 0;
 
-    /// What no change of a partition tells: who leads it, and whether its topic is still there. So often all of them are read.
+    /// Interval at which all partitions are read, because watches do not report leader changes or
+    /// topic deletion.
     private static final long FULL_SCAN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final int id;
     private final Map<Key, CachedPartition> partitions = new LinkedHashMap<>();
 
-    /// Those that may have something new, the one that waited longest first.
+    /// Partitions that may have new data, longest waiting first.
     private final Set<CachedPartition> due = new LinkedHashSet<>();
 
-    /// Those that changed since they were read last.
+    /// Partitions that have changed since they were last read.
     private final Queue<CachedPartition> changed = new ConcurrentLinkedQueue<>();
 
-    /// Those that may have no watch, or one of a topic that is gone.
+    /// Partitions that may have no watch, or a watch on a deleted topic.
     private final Set<CachedPartition> unwatched = new LinkedHashSet<>();
 
     private final AtomicReference<@Nullable Runnable> waiter = new AtomicReference<>();
@@ -58,7 +63,7 @@ final class FetchSession implements AutoCloseable {
         private final Key key;
         private FetchPartition request;
 
-        /// What its client was told last, `null`: nothing.
+        /// The position last sent to the client, or `null` if none.
         private @Nullable PartitionOffsets lastSent;
 
         private final AtomicBoolean queued = new AtomicBoolean();
@@ -103,8 +108,8 @@ final class FetchSession implements AutoCloseable {
         }
     }
 
-    /// @param id 0: for one request
-    /// @param nowNanos monotonic
+    /// @param id the session id, or 0 for a single request
+    /// @param nowNanos monotonic time
     FetchSession(int id, long nowNanos) {
         this.id = id;
         this.lastFullScanNanos = nowNanos;
@@ -114,7 +119,7 @@ final class FetchSession implements AutoCloseable {
         return id;
     }
 
-    /// @return false if it is not the next one
+    /// Advances the epoch. Returns `false` if `epoch` is not the expected one.
     boolean acceptEpoch(int epoch) {
         if (epoch != nextEpoch) {
             return false;
@@ -161,17 +166,17 @@ final class FetchSession implements AutoCloseable {
         return partitions.values();
     }
 
-    /// Those that may have something new, in turn.
+    /// Returns the partitions that may have new data, in round-robin order.
     ///
-    /// @param version of the request
-    /// @param nowNanos monotonic
+    /// @param version the request's API version
+    /// @param nowNanos monotonic time
     List<CachedPartition> duePartitions(TopicStore logs, TopicResolver topics, short version, long nowNanos) {
         if (nowNanos - lastFullScanNanos >= FULL_SCAN_INTERVAL_NANOS) {
             lastFullScanNanos = nowNanos;
             due.addAll(partitions.values());
             unwatched.addAll(partitions.values());
         }
-        // Before they are read: what comes meanwhile is noticed.
+        // Watch before reading, so that no change in between is missed.
         unwatched.forEach(cached -> watch(cached, logs, topics, version));
         unwatched.clear();
         for (CachedPartition cached = changed.poll(); cached != null; cached = changed.poll()) {
@@ -193,25 +198,26 @@ final class FetchSession implements AutoCloseable {
         }
     }
 
-    /// There is nothing new in it: it is read again when it changes.
+    /// Marks a partition as having no new data. It is read again when it changes.
     void markCaughtUp(CachedPartition cached) {
         due.remove(cached);
     }
 
-    /// The client hears of it.
+    /// Records that a partition is included in the response.
     ///
-    /// @param position `null`: of an error
-    /// @param mayHaveMore whether there may be more than it hears of
+    /// @param position the position sent, or `null` for an error
+    /// @param mayHaveMore whether the partition may have more data than was sent
     void onSent(CachedPartition cached, @Nullable PartitionOffsets position, boolean mayHaveMore) {
         cached.lastSent = position;
         if (mayHaveMore) {
-            // Others have their turn.
+            // Move it to the end, so that other partitions go first.
             due.remove(cached);
             due.add(cached);
         }
     }
 
-    /// Calls `wake` once when something changes that was not [due][#due]; at once if it has. On any thread.
+    /// Calls `wake` once when a partition changes after [#duePartitions], or immediately if one
+    /// already has. `wake` may run on any thread.
     void await(Runnable wake) {
         waiter.set(wake);
         if (!changed.isEmpty()) {
@@ -219,7 +225,7 @@ final class FetchSession implements AutoCloseable {
         }
     }
 
-    /// A partition has changed. Any thread.
+    /// Queues a changed partition and wakes the waiting fetch. Thread-safe.
     private void onPartitionChanged(CachedPartition cached) {
         if (!cached.queued.getAndSet(true)) {
             changed.add(cached);
@@ -234,7 +240,6 @@ final class FetchSession implements AutoCloseable {
         }
     }
 
-    /// Nobody waits any more.
     void stopWaiting() {
         waiter.set(null);
     }

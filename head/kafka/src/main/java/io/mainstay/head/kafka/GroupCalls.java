@@ -13,7 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 
-/// Who coordinates consumer groups and transactions, and everything that members of groups and tools ask.
+/// Handles FindCoordinator for groups and transactions, and forwards all group requests to the
+/// group coordinator.
 record GroupCalls(ConsumerGroupCoordinator groups, ProducerTransactions transactions, BrokerAddresses brokers) {
 
     private static final int FIRST_VERSION_WITH_BATCHING = 4;
@@ -40,7 +41,7 @@ record GroupCalls(ConsumerGroupCoordinator groups, ProducerTransactions transact
                         });
     }
 
-    /// As versions that ask for one have it.
+    /// Converts the result for request versions that look up a single key.
     private static FindCoordinatorResponseData toSingleKeyResponse(Coordinator found) {
         return new FindCoordinatorResponseData()
                 .setErrorCode(found.errorCode())
@@ -66,7 +67,7 @@ record GroupCalls(ConsumerGroupCoordinator groups, ProducerTransactions transact
                         .setPort(address.port());
     }
 
-    /// Everything else.
+    /// Handles every group request other than FindCoordinator.
     void forwardToCoordinator(KafkaCall call) {
         groups.handle(call.context(), call.request(), call.version())
                 .whenComplete(

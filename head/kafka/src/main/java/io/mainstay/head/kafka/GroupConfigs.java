@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Settings of single consumer groups and share groups.
+/// Describes and alters the configs of individual consumer groups and share groups.
 record GroupConfigs(GroupSettingStore settings) {
 
     static boolean isGroup(byte type) {
@@ -55,7 +55,7 @@ record GroupConfigs(GroupSettingStore settings) {
         return setting.isNumber() ? ConfigType.INT : ConfigType.STRING;
     }
 
-    /// @return empty, or why nothing was changed
+    /// @return an empty string on success, or the reason why nothing was changed
     CompletableFuture<String> alter(
             String group, Map<String, @Nullable String> changes, boolean validateOnly) {
         String problem = group.isEmpty() ? "Group name must not be empty" : GroupSetting.validate(changes);

@@ -6,7 +6,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 import java.util.random.RandomGenerator;
 
-/// Gives an id to a producer that numbers its records; one with transactions gets it from where they are remembered. Ids are drawn from 62 bits, so two alike are not to be expected, and none has to go through the log.
+/// Handles InitProducerId. An idempotent producer gets a random 62-bit id, so collisions are
+/// negligible and no raft write is needed. A transactional producer gets its id from the
+/// transaction coordinator.
 record InitProducerIdCall(RandomGenerator random, KafkaTransactionCalls transactions) {
 
     void initProducerId(KafkaCall call) {

@@ -28,15 +28,17 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/// Lets requests pass as ACLs say. An admin passes everywhere, and everybody does while there are no ACLs.
+/// Authorizes requests against the ACLs. Admins are always allowed, and so is every user while no
+/// ACLs exist.
 ///
-/// A request that needs something that its sender may not is refused as a whole; but of several topics in a produce or metadata request only those are refused, and lists
-/// leave out what the client may not see.
+/// A request that needs a permission its sender lacks is rejected as a whole. In Produce and
+/// Metadata requests only the unauthorized topics are rejected. List responses omit what the client
+/// may not describe.
 record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
 
-    /// Begins what is allowed.
+    /// Runs the handler if the request is allowed, and rejects the request otherwise.
     ///
-    /// @param handler takes it
+    /// @param handler receives the allowed part of the request
     void authorize(KafkaCall call, ClientPrincipal user, BiConsumer<KafkaCall, KafkaPermissions> handler) {
         AclSet acls = store.current();
         String host = acls.isEmpty() ? "" : call.context().clientAddress().getHostAddress();
@@ -62,7 +64,7 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
         }
     }
 
-    /// Who asks.
+    /// A request with its sender's permissions.
     private record Requester(KafkaPermissions permissions, KafkaCall call) {
 
         boolean isAllowed(byte operation, byte resource, String name) {
@@ -70,7 +72,7 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
         }
     }
 
-    /// Returns the call with a function that changes its response.
+    /// Returns a copy of the call that applies `filter` to its response.
     static KafkaCall withResponseFilter(KafkaCall call, UnaryOperator<@Nullable ApiMessage> filter) {
         return new KafkaCall(
                 call.context(),

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
 
-/// One request, and the way back to who sent it.
+/// One Kafka request, with the callback that sends its response.
 ///
-/// @param context what its header says
-/// @param version in which it is answered
-/// @param loop of its connection
-/// @param respond is called once, on any thread; `null`: there is no answer
+/// @param context the request header and the client's identity
+/// @param version the API version of the response
+/// @param loop the connection's event loop
+/// @param respond called once, on any thread; a `null` argument means that there is no response
 record KafkaCall(
         RequestContext context,
         AbstractRequest request,
@@ -24,9 +24,9 @@ record KafkaCall(
         EventExecutor loop,
         Consumer<@Nullable ApiMessage> respond) {
 
-    /// The request's content.
+    /// Returns the request's data.
     ///
-    /// @param type which its key has; nothing else comes here
+    /// @param type the data class for the request's API key
     <T extends ApiMessage> T data(Class<T> type) {
         return type.cast(request.data());
     }
@@ -35,10 +35,10 @@ record KafkaCall(
         respond.accept(message);
     }
 
-    /// Answers with the error in the place where this kind of answer has it.
+    /// Responds with an error, in the field where this response type carries it.
     void reject(Throwable error) {
         AbstractResponse response = request.getErrorResponse(error);
-        // A produce request with acks=0 has none.
+        // A produce request with acks=0 has no response.
         respond.accept(response == null ? null : response.data());
     }
 }

@@ -10,7 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Who is at the other end of a connection, and where they reached this node. Event loop only.
+/// The state of one client connection: its addresses, its principal, and its fetch and share
+/// sessions. Confined to the event loop.
 final class KafkaClientState {
 
     private final String host;
@@ -24,7 +25,7 @@ final class KafkaClientState {
     private final List<Runnable> closeListeners = new ArrayList<>();
 
     /// @param host the address of this node that the client connected to
-    /// @param remote where the client is
+    /// @param remote the client's address
     KafkaClientState(String host, int port, SocketAddress remote) {
         this.host = host;
         this.port = port;
@@ -43,7 +44,7 @@ final class KafkaClientState {
         return remote;
     }
 
-    /// `null`: not known yet.
+    /// Returns the principal, or `null` if the client is not authenticated yet.
     @Nullable ClientPrincipal principal() {
         return principal;
     }
@@ -52,17 +53,17 @@ final class KafkaClientState {
         principal = authenticated;
     }
 
-    /// What is to be given up when the client goes.
+    /// Sets the action that cancels the pending long poll if the client disconnects.
     void setPendingCancel(@Nullable Runnable cancel) {
         cancelPending = cancel;
     }
 
-    /// `null`: its requests name all partitions.
+    /// Returns the fetch session, or `null` if the client sends full fetch requests.
     @Nullable FetchSession fetchSession() {
         return fetchSession;
     }
 
-    /// The one before ends.
+    /// Sets the fetch session and closes the previous one.
     void fetchSession(@Nullable FetchSession session) {
         if (fetchSession != null) {
             fetchSession.close();
@@ -70,18 +71,17 @@ final class KafkaClientState {
         fetchSession = session;
     }
 
-    /// The id of the next one.
     int nextFetchSessionId() {
         lastFetchSessionId = lastFetchSessionId == Integer.MAX_VALUE ? 1 : lastFetchSessionId + 1;
         return lastFetchSessionId;
     }
 
-    /// Of members of share groups that read over this connection.
+    /// Returns the sessions of the share group members that use this connection.
     Map<ShareSession.Key, ShareSession> shareSessions() {
         return shareSessions;
     }
 
-    /// Runs when the client has gone.
+    /// Registers an action to run when the client disconnects.
     void addCloseListener(Runnable listener) {
         closeListeners.add(listener);
     }

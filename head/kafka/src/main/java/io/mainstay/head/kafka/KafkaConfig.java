@@ -2,13 +2,13 @@ package io.mainstay.head.kafka;
 
 import java.util.List;
 
-/// What the head is told.
+/// The configuration of the Kafka head.
 ///
-/// @param clusterId its id, as clients see it
-/// @param autoCreateTopics whether asking for a topic creates it
-/// @param defaultPartitions of a topic that is created without saying how many
-/// @param maxRequestBytes a larger request ends its connection
-/// @param transactionMaxTimeoutMs the longest transaction timeout that a producer may ask for
+/// @param clusterId the cluster id reported to clients
+/// @param autoCreateTopics whether a metadata request for a missing topic creates it
+/// @param defaultPartitions the partition count of a topic that is created without one
+/// @param maxRequestBytes a larger request closes its connection
+/// @param transactionMaxTimeoutMs the longest transaction timeout that a producer may request
 record KafkaConfig(
         String clusterId,
         List<KafkaListenerConfig> listeners,
@@ -18,7 +18,7 @@ record KafkaConfig(
         int maxRequestBytes,
         int transactionMaxTimeoutMs) {
 
-    /// The listener on which a request arrived.
+    /// Returns the listener on which a request arrived.
     KafkaListenerConfig listenerOf(KafkaCall call) {
         String name = call.context().listenerName();
         return listeners.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();

@@ -43,25 +43,27 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// One client. Requests are answered in their order, and a request begins when those before it are answered, as on Kafka's brokers; but produce requests follow
-/// each other without waiting, so that they go to the log together. Event loop only.
+/// Serves one Kafka client connection. As on a Kafka broker, responses are sent in request order,
+/// and a request starts only when the earlier ones have completed. Consecutive produce requests are
+/// pipelined instead, so that they reach the raft log together. Confined to the event loop.
 ///
 /// The end of the client's input does not discard requests, because a producer with `acks=0` closes
 /// as soon as it has written. The socket stays open for the responses, and closes after the last
-/// one. If it closes earlier (a reset, a timeout), the requests already read still run, except
-/// those that only wait for something to return. Requests are discarded only when the node ends the
-/// connection: on a malformed request, a failed `acks=0` produce, or shutdown.
+/// one. If it closes earlier (a reset, a timeout), the requests already read still run, except for
+/// long polls. Requests are discarded only when the node closes the connection: on a malformed
+/// request, a failed `acks=0` produce, or shutdown.
 final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
 
-    /// Requests that are read and not answered; then the client has to wait.
+    /// Limit on requests that are read but have no response yet. Reading pauses at this limit.
     private static final int MAX_PENDING_REQUESTS = 16;
 
-    /// Bytes of produce requests that are on their way to the log: one more has to wait.
+    /// Limit on the bytes of produce requests in flight. A request that would exceed it waits.
     private static final int MAX_IN_FLIGHT_PRODUCE_BYTES = 1 << 20;
 
-    /// Over a network the operating system finds the size of a socket's buffer. On one machine it would grow to megabytes, with which a consumer reads a quarter slower.
+    /// Send buffer size for loopback connections. Over a network the operating system tunes it
+    /// well. On loopback it would grow to megabytes, which slows a consumer by a quarter.
     private static final int LOOPBACK_SEND_BYTES = 100 << 10;
 
     /// Time that a socket stays open for responses after the client's input has ended.
@@ -84,16 +86,16 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     private final ListenerName listenerName;
     private @Nullable KafkaRequestDecoder decoder;
 
-    /// Requests that were begun, in order.
+    /// Started requests, in order.
     private final ArrayDeque<InFlightRequest> inFlight = new ArrayDeque<>();
 
-    /// Requests that wait for those.
+    /// Requests that wait for the started ones.
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
 
     private @Nullable KafkaClientState caller;
     private int inFlightBytes;
 
-    /// No more requests begin.
+    /// Whether no further requests may start.
     private boolean closing;
 
     /// The input is malformed from here on, so later frames are ignored.
@@ -108,7 +110,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     /// Set when the client's input has ended.
     private @Nullable Future<?> halfClosedTimeout;
 
-    /// A request and its answer.
+    /// A started request and its response.
     private static final class InFlightRequest {
         private final ApiKeys key;
         private final int bytes;
@@ -118,7 +120,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
 
         private boolean completed;
 
-        /// Why a one-way request failed; the connection closes in place of a response.
+        /// The error of a failed one-way request. The connection closes instead of responding.
         private @Nullable Errors failure;
 
         private @Nullable Object response;
@@ -157,7 +159,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         pipeline.addLast(this);
     }
 
-    /// The protocol has no word for it: clients ask another node, or this one again.
+    /// The protocol has no shutdown notice. Clients reconnect to this or another node.
     @Override
     public void onShutdown() {
         closing = true;
@@ -224,7 +226,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
                     startRequest(context, frame.nioBuffer(), memory);
                 }
             } catch (IOException | RuntimeException e) {
-                // Kafka's classes throw anything for bytes that are no request.
+                // Kafka's parsers throw arbitrary exceptions for malformed requests.
                 admission.release(memory);
                 closeOnError(context, e);
             } finally {
@@ -241,8 +243,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         }
     }
 
-    /// A request whose memory is granted begins in any case, so that a client that does not read
-    /// its responses holds none.
+    /// A request whose memory is granted always starts, so that a client that does not read its
+    /// responses holds no memory.
     private boolean isAdmitted(ChannelHandlerContext context, ByteBuf frame) {
         if (admission.isPending()) {
             return admission.isGranted();
@@ -267,7 +269,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
 
-    /// Only produce requests overlap, so the last one begun stands for all of them.
+    /// Only produce requests overlap, so checking the last started request is enough.
     private boolean canStart(ByteBuf frame) {
         return inFlight.isEmpty()
                 || (apiKey(frame) == ApiKeys.PRODUCE.id
@@ -358,7 +360,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
                 false);
     }
 
-    /// Any thread.
+    /// May be called on any thread.
     private void onResponse(
             ChannelHandlerContext context,
             RequestContext requestContext,
@@ -377,7 +379,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
             InFlightRequest pending,
             @Nullable ApiMessage message) {
         if (inFlight.isEmpty() || (disconnected && LONG_POLLS.contains(pending.key.id))) {
-            // The exchange was abandoned.
+            // The request was abandoned.
             return;
         }
         pending.completed = true;
@@ -444,7 +446,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         }
     }
 
-    /// Who does not read its answers gets no more of them.
+    /// A client that does not read its responses gets no more until it does.
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (context.channel().isWritable()) {

@@ -30,12 +30,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Kafka's protocol on all its listeners. Stop it before the log.
+/// Serves the Kafka protocol on all its listeners. Must be stopped before the topics domain.
 final class KafkaHead implements Head {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaHead.class);
 
-    /// Kafka's default for connections on which nothing comes.
+    /// Kafka's default timeout for idle connections.
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
     private final TcpServer<KafkaConnection> server;
@@ -45,9 +45,9 @@ final class KafkaHead implements Head {
         this.server = server;
     }
 
-    /// Listens; returns when clients are served.
+    /// Opens the listeners. Returns once they accept clients.
     ///
-    /// @throws IOException with a sentence for people
+    /// @throws IOException with a message for the operator
     static KafkaHead start(HeadContext context, KafkaConfig config) throws IOException {
         TcpServer<KafkaConnection> server =
                 new TcpServer<>("kafka", new TcpLimits(config.maxConnections(), IDLE_TIMEOUT));
@@ -113,7 +113,7 @@ final class KafkaHead implements Head {
             if (listener.authentication() == KafkaListenerConfig.Authentication.NODE_DEFAULT) {
                 throw e;
             }
-            // Its message names a key that only the default ports have.
+            // The original message names a setting that only the default ports have.
             throw new IOException(
                     "Kafka listener %s of %s cannot listen on %s:%d: %s"
                             .formatted(
@@ -126,7 +126,7 @@ final class KafkaHead implements Head {
         }
     }
 
-    /// Other nodes send clients where this one says that it is reached.
+    /// Publishes the advertised address, to which other nodes direct clients.
     private void addEndpoint(@Nullable AdvertisedAddress advertised, Endpoint bound) {
         endpoints.add(
                 advertised == null

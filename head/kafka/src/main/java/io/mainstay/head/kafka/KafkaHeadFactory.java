@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Kafka's protocol, as a part of the node.
+/// Declares the Kafka ports and settings, and starts [KafkaHead].
 public final class KafkaHeadFactory implements HeadFactory {
 
     static final HeadPort PLAIN = new HeadPort("kafka", 9092, "Kafka protocol");
@@ -25,7 +25,7 @@ public final class KafkaHeadFactory implements HeadFactory {
         return List.of(PLAIN, TLS);
     }
 
-    /// The port over TLS belongs to the other one and goes with it.
+    /// The default TLS port is enabled only together with the default plaintext port.
     @Override
     public boolean isEnabled(SettingValues values) {
         return PLAIN.isEnabled(values) || hasNamedListeners(values);

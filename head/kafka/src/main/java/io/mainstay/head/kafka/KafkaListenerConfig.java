@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
 
-/// One port on which Kafka clients connect.
+/// The configuration of one port on which Kafka clients connect.
 ///
-/// @param id its name among the node's endpoints; clients are sent to the listener with the same id
-///     on other nodes
-/// @param host address to bind
-/// @param port 0: a free one
-/// @param advertised `null`: the address that a client connected to
-/// @param tls `null`: unencrypted
+/// @param id the name among the node's endpoints; clients are directed to the listener with the
+///     same id on other nodes
+/// @param host the address to bind
+/// @param port the port, or 0 for a free one
+/// @param advertised the advertised address, or `null` for the one that the client connected to
+/// @param tls the certificate and key, or `null` for plaintext
 record KafkaListenerConfig(
         String id,
         String host,
@@ -24,15 +24,15 @@ record KafkaListenerConfig(
         Authentication authentication) {
 
     enum Authentication {
-        /// SASL as soon as the node has users or listens beyond loopback.
+        /// Requires SASL as soon as the node has users or listens beyond loopback.
         NODE_DEFAULT,
-        /// SASL always.
+        /// Always requires SASL.
         SASL,
-        /// None: every client is `User:ANONYMOUS`.
+        /// No authentication: every client is `User:ANONYMOUS`.
         NONE
     }
 
-    /// Its name in the settings, in upper case.
+    /// Returns the listener's name in the settings, in upper case.
     String name() {
         return id.substring(id.indexOf('.') + 1).toUpperCase(Locale.ROOT);
     }

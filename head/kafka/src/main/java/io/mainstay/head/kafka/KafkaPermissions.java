@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 /// @param host the client's address
 record KafkaPermissions(ClientPrincipal user, AclSet acls, String host) {
 
-    /// Each operation on a kind of resource, with a request that the role must allow for it.
+    /// Maps each operation on a resource type to a request that the user's role must allow.
     private static final Map<AclOperation, ApiKeys> ON_TOPICS =
             Map.of(
                     AclOperation.READ, ApiKeys.FETCH,
@@ -57,17 +57,17 @@ record KafkaPermissions(ClientPrincipal user, AclSet acls, String host) {
         return KafkaRoleAuthorizer.isAllowed(user, request);
     }
 
-    /// The authorized operations on a topic, as the protocol's bit field.
+    /// Returns the authorized operations on a topic, as the protocol's bit field.
     int topicOperations(String topic) {
         return bits(ON_TOPICS, operation -> allows(operation.code(), KafkaAcl.TOPIC, topic));
     }
 
-    /// The authorized operations on a consumer group or share group.
+    /// Returns the authorized operations on a consumer group or share group.
     int groupOperations(String group) {
         return bits(ON_GROUPS, operation -> allows(operation.code(), KafkaAcl.GROUP, group));
     }
 
-    /// The authorized operations on the cluster, which has no ACLs.
+    /// Returns the authorized operations on the cluster, which has no ACLs.
     int clusterOperations() {
         return bits(ON_CLUSTER, _ -> true);
     }

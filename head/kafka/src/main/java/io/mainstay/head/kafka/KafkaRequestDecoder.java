@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 /// NONE → (size of a large request read) → WAITING → READING → HANDLING → (responded) → NONE
 /// ```
 /// The socket is not read while `WAITING` or `HANDLING`. Requests that are complete in the buffer
-/// are passed on in every state, so none is lost when the client's input ends.
+/// are emitted in every state, so none is lost when the client's input ends.
 ///
 /// Confined to the connection's event loop.
 final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
@@ -30,7 +30,8 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
     /// Above the largest request that clients send with their default settings.
     static final int LARGE_BYTES = (1 << 20) + (64 << 10);
 
-    /// A client must send [#LARGE_BYTES] of a large request in this time, because others may wait.
+    /// A client must send [#LARGE_BYTES] of a large request in this time, because other clients may
+    /// be waiting for the memory.
     private static final long PROGRESS_SECONDS = 30;
 
     private enum State {
@@ -48,7 +49,7 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
     private RequestMemory.@Nullable Reservation reservation;
     private @Nullable Future<?> progressCheck;
 
-    /// The large request so far.
+    /// The part of the large request received so far.
     private @Nullable ByteBuf partial;
 
     private int bytesAtLastCheck;
@@ -68,7 +69,7 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
         return state == State.WAITING || state == State.HANDLING;
     }
 
-    /// Every request that was passed on has its response.
+    /// Called when every emitted request has its response.
     void onIdle() {
         if (state == State.HANDLING) {
             release();
@@ -144,7 +145,7 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
 
     private void checkProgress(ChannelHandlerContext context) {
         if (state == State.HANDLING) {
-            // A request that waits for long, as a fetch may, has left its buffer by now.
+            // A long-running request, such as a fetch, no longer needs its buffer by now.
             release();
             resume.run();
             return;
@@ -161,7 +162,7 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
         bytesAtLastCheck = bytes;
     }
 
-    /// The superclass would ask for more bytes whenever it has no whole request.
+    /// The superclass would trigger another read whenever it has no complete request.
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
         if (isPaused()) {

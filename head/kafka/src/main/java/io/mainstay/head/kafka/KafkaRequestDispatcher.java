@@ -27,12 +27,12 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// What is served, by the key of the request. Shared by all connections.
+/// Dispatches each request to the handler for its API key. Shared by all connections.
 final class KafkaRequestDispatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaRequestDispatcher.class);
 
-    /// What the coordinator of consumer groups answers.
+    /// Requests that the group coordinator handles.
     private static final Set<ApiKeys> GROUP_COORDINATOR_KEYS =
             Set.of(
                     ApiKeys.JOIN_GROUP,
@@ -55,8 +55,8 @@ final class KafkaRequestDispatcher {
                     ApiKeys.CONSUMER_GROUP_DESCRIBE,
                     ApiKeys.SHARE_GROUP_DESCRIBE);
 
-    /// The newest versions of requests that are not served in all of them: later ones name topics by
-    /// id only, or are sent by brokers.
+    /// The highest supported version of requests that are not supported in all versions. Later
+    /// versions name topics by id only, or are sent by brokers.
     private static final Map<ApiKeys, Short> MAX_VERSIONS =
             Map.of(
                     ApiKeys.OFFSET_COMMIT, (short) 9,
@@ -64,13 +64,13 @@ final class KafkaRequestDispatcher {
                     ApiKeys.ADD_PARTITIONS_TO_TXN, (short) 3,
                     ApiKeys.TXN_OFFSET_COMMIT, (short) 5);
 
-    /// Of EndTxn and TxnOffsetCommit, until an upgrade is finalized.
+    /// The highest version of EndTxn and TxnOffsetCommit until an upgrade is finalized.
     private static final short LAST_WITHOUT_EPOCH_BUMP = 4;
 
-    /// Of the heap, for records that clients have not taken yet.
+    /// The fraction (1/n) of the heap for records that clients have not read yet.
     private static final int RESPONSE_HEAP_DIVISOR = 8;
 
-    /// Of the heap, for large requests.
+    /// The fraction (1/n) of the heap for large requests.
     private static final int REQUEST_HEAP_DIVISOR = 8;
 
     private final KafkaConfig config;
@@ -83,7 +83,8 @@ final class KafkaRequestDispatcher {
 
     private final RequestMemory produceMemory = new RequestMemory(TopicStore.MAX_APPEND_BYTES_IN_FLIGHT);
 
-    /// As much as the log admits of large commands, so that producers wait and are not rejected.
+    /// Matches the raft log's limit for large commands, so that producers wait instead of being
+    /// rejected.
     private final RequestMemory requestMemory =
             new RequestMemory(Runtime.getRuntime().maxMemory() / REQUEST_HEAP_DIVISOR);
 
@@ -196,7 +197,7 @@ final class KafkaRequestDispatcher {
         return config;
     }
 
-    /// Counts what clients use.
+    /// Returns the meter that tracks quota usage.
     QuotaMeter meter() {
         return meter;
     }
@@ -213,7 +214,7 @@ final class KafkaRequestDispatcher {
         return responseMemory;
     }
 
-    /// Those that clients are told of.
+    /// Returns the API keys that are advertised to clients.
     Set<ApiKeys> supportedKeys() {
         Set<ApiKeys> keys = EnumSet.copyOf(handlers.keySet());
         keys.addAll(permissionAwareHandlers.keySet());
@@ -228,7 +229,8 @@ final class KafkaRequestDispatcher {
         return MAX_VERSIONS.getOrDefault(key, key.latestVersion(false));
     }
 
-    /// Whether a request can be read. Of [ApiKeys#API_VERSIONS] any version is answered.
+    /// Whether this API key and version are supported. [ApiKeys#API_VERSIONS] gets a response in
+    /// any version.
     boolean supports(ApiKeys key, short version) {
         boolean known =
                 handlers.containsKey(key)
@@ -240,7 +242,7 @@ final class KafkaRequestDispatcher {
                         || (key.isVersionSupported(version) && version <= maxVersion(key)));
     }
 
-    /// @param user whose role allows it
+    /// @param user the sender, whose role has already been checked
     void dispatch(KafkaCall call, ClientPrincipal user) {
         ApiKeys key = call.context().header.apiKey();
         Consumer<KafkaCall> plain = handlers.get(key);

@@ -18,12 +18,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Answers as Kafka's clients read them: size, header, message.
+/// Serializes responses in Kafka's wire format: size, header, message.
 final class KafkaResponseEncoder {
 
     private KafkaResponseEncoder() {}
 
-    /// Records in a message, of which nobody but this class needs more than their number of bytes.
+    /// Stands in for stored records in a response. Other code needs only their size.
     record RecordsRef(StoredRecords records) implements BaseRecords {
         @Override
         public int sizeInBytes() {
@@ -36,7 +36,7 @@ final class KafkaResponseEncoder {
         }
     }
 
-    /// Leaves records out, and notes where they belong.
+    /// Writes a message without copying its records, and notes where they belong.
     private static final class SplittingWriter extends ByteBufferAccessor {
         private final List<Piece> parts = new ArrayList<>();
         private int from;
@@ -67,8 +67,8 @@ final class KafkaResponseEncoder {
         }
     }
 
-    /// @param version of the message
-    /// @return a [ByteBuf], or [ChunkedFetchResponse] if it has too many bytes for one
+    /// @param version the message's API version
+    /// @return a [ByteBuf], or a [ChunkedFetchResponse] if the response is too large for one buffer
     static Object write(
             ByteBufAllocator allocator, RequestHeader request, short version, ApiMessage message) {
         ResponseHeaderData header = request.toResponseHeader().data();

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 
-/// What a user may do, by role: asked with each request, so that a change counts at once. Event loop only.
+/// Authorizes requests by the user's role. Checked for each request, so that a role change takes
+/// effect at once. Confined to the event loop.
 final class KafkaRoleAuthorizer {
 
-    /// What changes nothing but the place up to which a group has read.
+    /// Requests that change nothing except a group's consumed position.
     private static final Set<ApiKeys> VIEWER_KEYS =
             Set.of(
                     ApiKeys.METADATA,
@@ -45,17 +46,17 @@ final class KafkaRoleAuthorizer {
                     ApiKeys.DESCRIBE_LOG_DIRS,
                     ApiKeys.LIST_PARTITION_REASSIGNMENTS);
 
-    /// What ends something of others, or moves it.
+    /// Requests that abort other clients' transactions, or move leaders or replicas.
     private static final Set<ApiKeys> OPERATOR_KEYS =
             Set.of(
                     ApiKeys.WRITE_TXN_MARKERS,
                     ApiKeys.ELECT_LEADERS,
                     ApiKeys.ALTER_PARTITION_REASSIGNMENTS);
 
-    /// Where topics are, as transactions are.
+    /// The namespace of all topics, as of transactions.
     private static final String NAMESPACE = "default";
 
-    /// As everywhere, only an admin sees and changes users, and what they may do.
+    /// Only an admin may view or change users and their permissions, as in every other protocol.
     private static final Set<ApiKeys> ADMIN_KEYS =
             Set.of(
                     ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
@@ -75,7 +76,8 @@ final class KafkaRoleAuthorizer {
         this.authenticator = authenticator;
     }
 
-    /// Who the caller is now; `null`: nobody who may come in.
+    /// Returns the caller's current principal, or `null` if the caller is unauthenticated or no
+    /// longer valid.
     @Nullable ClientPrincipal currentUser(KafkaClientState caller) {
         long currentRevision = authenticator.revision();
         ClientPrincipal authenticated = caller.principal();
@@ -106,12 +108,12 @@ final class KafkaRoleAuthorizer {
         };
     }
 
-    /// Whether somebody may sign in at all.
+    /// Whether the user may use the Kafka listeners at all.
     static boolean canAuthenticate(ClientPrincipal user) {
         return user.role() != Role.CLIENT && user.canAccess(NAMESPACE);
     }
 
-    /// Why somebody may not.
+    /// Returns the reason why the user may not.
     static String rejectionReason(ClientPrincipal user) {
         return user.canAccess(NAMESPACE)
                 ? "This user is not authorized to use topics"

@@ -26,15 +26,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Transactions of producers: begun, extended and ended.
+/// Handles the requests of transactional producers: InitProducerId, AddPartitionsToTxn,
+/// AddOffsetsToTxn and EndTxn.
 ///
-/// @param maxTimeoutMs the longest transaction timeout that a producer may ask for
+/// @param maxTimeoutMs the longest transaction timeout that a producer may request
 record KafkaTransactionCalls(TopicStore logs, ProducerTransactions transactions, int maxTimeoutMs) {
 
     /// The version of EndTxn that belongs to version 2 of the transaction protocol.
     private static final int FIRST_VERSION_WITH_EPOCH_BUMP = 5;
 
-    /// Versions since which a fenced producer is told so in a word of its own.
+    /// The first versions that support the error code `PRODUCER_FENCED`.
     private static final int FIRST_INIT_VERSION_WITH_FENCED = 4;
 
     private static final int FIRST_VERSION_WITH_FENCED = 2;
@@ -118,7 +119,7 @@ record KafkaTransactionCalls(TopicStore logs, ProducerTransactions transactions,
                                                 error(outcome, call.version() >= FIRST_VERSION_WITH_FENCED))));
     }
 
-    /// The same for all, but that those are named which do not exist.
+    /// Builds a response with the same error for all partitions, except those that do not exist.
     private AddPartitionsToTxnResponseData addPartitionsResponse(
             AddPartitionsToTxnRequestData request, Errors error) {
         AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();

@@ -95,7 +95,7 @@ final class ListenerSettings {
         return Setting.of(Type.LIST, key, "", description);
     }
 
-    /// Meaningful only if there are no [#problems].
+    /// Returns the listeners, which are valid only if there are no [#problems].
     List<KafkaListenerConfig> listeners() {
         return List.copyOf(listeners);
     }
@@ -124,7 +124,7 @@ final class ListenerSettings {
         return found;
     }
 
-    /// The port over TLS is served only together with the plain one.
+    /// The default TLS port is enabled only together with the default plaintext port.
     private void addDefault(HeadPort port, @Nullable TlsKeyFiles tls) {
         AdvertisedAddress address = advertised(port.id().toUpperCase(Locale.ROOT));
         String defaultHost = values.text(ADVERTISED_HOST);

@@ -46,7 +46,7 @@ record MetadataCalls(
 
     private static final int FIRST_VERSION_WITH_IDS = 12;
 
-    /// Kafka's default of `max.request.partition.size.limit`.
+    /// Kafka's default for `max.request.partition.size.limit`.
     private static final int MAX_PARTITIONS_PER_PAGE = 2_000;
 
     void metadata(KafkaCall call, KafkaPermissions permissions) {
@@ -64,7 +64,7 @@ record MetadataCalls(
         Set<Uuid> ids = new LinkedHashSet<>();
         Set<String> names = new LinkedHashSet<>();
         for (MetadataRequestTopic topic : request.topics()) {
-            // Beside an id the Java consumer sends an empty name, other clients send none.
+            // Along with an id, the Java consumer sends an empty name and other clients send none.
             boolean hasId = !topic.topicId().equals(Uuid.ZERO_UUID);
             if (hasId ? call.version() < FIRST_VERSION_WITH_IDS : topic.name() == null) {
                 throw new InvalidRequestException(
@@ -223,7 +223,7 @@ record MetadataCalls(
         call.respond(response);
     }
 
-    /// Describes topics in the order of their names, a page at a time.
+    /// Describes topics in name order, one page at a time.
     void describeTopicPartitions(KafkaCall call, KafkaPermissions permissions) {
         DescribeTopicPartitionsRequestData request =
                 call.data(DescribeTopicPartitionsRequestData.class);

@@ -33,7 +33,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Where partitions lie and who leads them, as Kafka's tools ask for it. The cluster decides both by itself, so what they want changed is refused with a sentence.
+/// Handles DescribeLogDirs, ElectLeaders and partition reassignments. The cluster places replicas
+/// and elects leaders automatically, so requested changes are rejected with an explanation.
 record PartitionPlacementCalls(TopicStore logs, Disk disk) {
 
     private static final long UNKNOWN = -1;
@@ -104,7 +105,8 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
                                 "Partition already has a leader; use 'mainstay cluster rebalance' to move leaders");
     }
 
-    /// Copies of topics move with those of all queues, and not partition by partition.
+    /// Always reports no reassignments: topic replicas move together with those of all queues, not
+    /// per partition.
     void listReassignments(KafkaCall call) {
         call.respond(new ListPartitionReassignmentsResponseData());
     }

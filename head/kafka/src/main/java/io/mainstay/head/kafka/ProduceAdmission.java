@@ -6,9 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
 
-/// Holds a connection's next produce request back while those of all connections take too much
-/// memory. The queues behind it would reject the request, which a producer with `acks=0` never
-/// learns. Large requests have their own limit in [KafkaRequestDecoder].
+/// Delays a connection's next produce request while the produce requests of all connections use too
+/// much memory. Otherwise the internal queues behind it would reject the request, and a producer
+/// with `acks=0` would never find out. Large requests have their own limit in
+/// [KafkaRequestDecoder].
 ///
 /// Confined to the connection's event loop.
 final class ProduceAdmission {
@@ -21,7 +22,7 @@ final class ProduceAdmission {
         this.memory = memory;
     }
 
-    /// Whether memory for the next request was asked for and has not been [taken][#take].
+    /// Whether memory for the next request was requested and has not been [taken][#take].
     boolean isPending() {
         return reservation != null;
     }
@@ -30,9 +31,10 @@ final class ProduceAdmission {
         return granted;
     }
 
-    /// Asks for the memory of the next request.
+    /// Requests memory for the next request.
     ///
-    /// @param resume runs on `eventLoop` once it is granted, unless this returns true
+    /// @param resume runs on `eventLoop` once the memory is granted, unless this method returns
+    ///     true
     boolean request(int bytes, Executor eventLoop, Runnable resume) {
         Runnable onGranted =
                 () -> {
@@ -44,7 +46,7 @@ final class ProduceAdmission {
         return granted;
     }
 
-    /// Hands the reservation, if there is one, to the request that begins.
+    /// Hands the reservation, if there is one, to the request that is starting.
     @Nullable Reservation take() {
         Reservation taken = reservation;
         reservation = null;
@@ -52,7 +54,7 @@ final class ProduceAdmission {
         return taken;
     }
 
-    /// Any thread. May be called twice for the same reservation.
+    /// Releases a reservation. Thread-safe and idempotent.
     void release(@Nullable Reservation taken) {
         if (taken != null) {
             memory.release(taken);

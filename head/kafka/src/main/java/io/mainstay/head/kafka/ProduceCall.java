@@ -28,7 +28,9 @@ import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Records come in. Whatever a producer asks for, it is answered when they are on the disk of a majority; with `acks=0` the connection sends no response, and closes if there is an error.
+/// Handles Produce. Whatever `acks` the producer sets, the response is sent once the records are on
+/// disk on a majority of replicas. With `acks=0` the connection sends no response, and closes if
+/// there is an error.
 record ProduceCall(TopicStore logs, TopicResolver topics) {
 
     private static final int FIRST_VERSION_WITH_IDS = 13;
@@ -36,10 +38,10 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
     private static final int FIRST_VERSION_WITH_IMPLICIT_ADD = 12;
     private static final int FIRST_VERSION_WITH_ZSTD = 7;
 
-    /// Invalid records that one response lists.
+    /// Limit on the invalid records listed in one response.
     private static final int MAX_RECORD_ERRORS = 16_384;
 
-    /// Rejections to which Kafka does not add the partition's first offset.
+    /// Rejections for which Kafka does not report the log start offset.
     private static final Set<AppendOutcome.Reason> WITHOUT_START_OFFSET =
             Set.of(
                     AppendOutcome.Reason.NO_PARTITION,
@@ -67,7 +69,7 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
                         : new TransactionalWrite(
                                 request.transactionalId(), call.version() >= FIRST_VERSION_WITH_IMPLICIT_ADD);
         ProduceResponseData produceResponse = new ProduceResponseData();
-        // One more than there are partitions, until all are on their way.
+        // Starts at 1, so that no response is sent until all appends are submitted.
         AtomicInteger pending = new AtomicInteger(1);
         AtomicInteger listedErrors = new AtomicInteger();
         for (TopicProduceData topic : request.topicData()) {
@@ -118,7 +120,7 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
         return false;
     }
 
-    /// The checks that Kafka makes before it looks for the partition's leader.
+    /// Runs the checks that Kafka makes before it looks for the partition's leader.
     private static Errors requestError(
             TopicView topic, PartitionProduceData partition, short version) {
         if (!topic.hasPartition(partition.index())) {
@@ -139,7 +141,7 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
 
     /// Adds the append time of a stored batch, or the invalid records of a rejected one.
     ///
-    /// @param listedErrors of the whole response
+    /// @param listedErrors counts the record errors in the whole response
     private void addDetails(
             AppendOutcome outcome,
             TopicView topic,
@@ -174,7 +176,7 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
 
     /// Returns the first error in the response to a produce request, or `null` if it has none.
     ///
-    /// @param response `null`: the request was rejected as a whole
+    /// @param response `null` if the request was rejected as a whole
     static @Nullable Errors firstError(@Nullable ApiMessage response) {
         if (!(response instanceof ProduceResponseData data)) {
             return Errors.INVALID_REQUEST;
@@ -205,7 +207,7 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
             case Rejected(AppendOutcome.Reason reason, String message, var _) ->
                     setError(error(reason, version), message, response);
             case Unknown(String message) ->
-                    // The producer sends it again; if it numbers its records, they stay unique.
+                    // The producer retries. An idempotent producer's records are not duplicated.
                     setError(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND, message, response);
         }
     }

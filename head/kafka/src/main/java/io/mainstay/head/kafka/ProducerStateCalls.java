@@ -27,10 +27,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Tells admins who writes to a partition, and ends there what a producer left open.
+/// Handles DescribeProducers and WriteTxnMarkers, with which admins list a partition's producers
+/// and abort hanging transactions.
 record ProducerStateCalls(TopicStore logs, PartitionProducers producers) {
 
-    /// Kafka's word for a coordinator that has written nothing there.
+    /// Kafka's coordinator epoch for a partition to which no coordinator has written.
     private static final int NO_COORDINATOR = -1;
 
     void describe(KafkaCall call) {
@@ -80,7 +81,8 @@ record ProducerStateCalls(TopicStore logs, PartitionProducers producers) {
         }
     }
 
-    /// Only to abort: nodes tell each other of commits in a way of their own.
+    /// Handles WriteTxnMarkers, for aborts only. Nodes propagate commits through their own
+    /// protocol.
     void abortTransaction(KafkaCall call) {
         WriteTxnMarkersResponseData answer = new WriteTxnMarkersResponseData();
         List<CompletableFuture<?>> aborts = new ArrayList<>();

@@ -25,8 +25,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Quotas by Kafka's admin client and `kafka-configs.sh`, for an admin. [QuotaThrottle] goes by
-/// them.
+/// Handles AlterClientQuotas and DescribeClientQuotas from Kafka's admin client and
+/// `kafka-configs.sh`. Both require the admin role. [QuotaThrottle] enforces the quotas.
 record QuotaCalls(QuotaStore quotas) {
 
     private static final Logger AUDIT = LoggerFactory.getLogger("audit");

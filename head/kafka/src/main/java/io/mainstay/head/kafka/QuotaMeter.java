@@ -11,14 +11,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What those with quotas have used at this node. As at Kafka's brokers ten seconds' worth may come at once, and each node counts for itself. Thread-safe.
+/// Tracks quota usage on this node with token buckets. As on a Kafka broker, a burst of ten
+/// seconds' worth is allowed, and each node counts separately. Thread-safe.
 final class QuotaMeter {
 
     static final int BURST_SECONDS = 10;
 
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /// Clients choose their ids: what is counted beyond so many is counted together.
+    /// Bounds the map, because clients choose their own ids. Further owners share one bucket.
     private static final int MAX_BUCKETS = 20_000;
 
     private final QuotaStore store;
@@ -28,7 +29,8 @@ final class QuotaMeter {
 
     private record BucketKey(QuotaKind kind, QuotaEntity owner) {}
 
-    /// What is left of a quota. It fills by its rate up to the burst; below 0 clients have to wait.
+    /// The remaining quota. It refills at its rate up to the burst size; clients are throttled
+    /// while it is negative.
     private static final class TokenBucket {
         private double tokens;
         private double rate;
@@ -70,13 +72,13 @@ final class QuotaMeter {
         return clock.nanoTime();
     }
 
-    /// Takes from a quota.
+    /// Charges usage to a quota.
     ///
-    /// @param amount bytes, or percent of an event loop for a second
-    /// @return milliseconds that its owner has to wait until there is something left again; 0: there is
+    /// @param amount bytes, or percent of one event loop for one second
+    /// @return the throttle time in milliseconds, or 0 if the quota is not exceeded
     int consume(QuotaKind kind, EffectiveQuota share, double amount) {
         long now = clock.nanoTime();
-        // Kafka has nobody wait longer than a second for time.
+        // Kafka caps the throttle time of the request time quota at one second.
         double maxDebt = kind == QuotaKind.TIME ? share.rate() : Double.MAX_VALUE;
         double tokens = bucketFor(kind, share, now).consume(amount, share.rate(), now, maxDebt);
         return tokens >= 0
@@ -99,7 +101,7 @@ final class QuotaMeter {
         return buckets.computeIfAbsent(bucketKey, key -> new TokenBucket(share.rate(), now));
     }
 
-    /// Forgets those that a new counter would be equal to, once a second at most.
+    /// Removes full buckets, which are equivalent to new ones. Runs at most once per second.
     private void evictFullBuckets(long now) {
         long last = lastEvictionNanos.get();
         if (now - last > NANOS_PER_SECOND && lastEvictionNanos.compareAndSet(last, now)) {

@@ -17,21 +17,22 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// What quotas ask of one connection: it is answered at once and told how long it has to wait, and none of its requests begins before that. Event loop only.
+/// Enforces quotas on one connection. The response is sent at once and carries the throttle time,
+/// and no further request starts until that time has passed. Confined to the event loop.
 final class QuotaThrottle {
 
     private static final double NANOS_PER_PERCENT = 1e7;
 
     private final QuotaMeter meter;
 
-    /// Those that were looked up last, for whom, and what was found.
+    /// Cache of the last quota lookup: the quota table, the user and client id, and the result.
     private QuotaSet quotas = QuotaSet.NONE;
 
     private String user = "";
     private String client = "";
     private final Map<QuotaKind, EffectiveQuota> shares = new EnumMap<>(QuotaKind.class);
 
-    /// The request that takes time at the moment.
+    /// The request whose processing time is being measured.
     private @Nullable RequestContext timedRequest;
 
     private long timingStartNanos;
@@ -66,7 +67,7 @@ final class QuotaThrottle {
         return share == null ? 0 : meter.consume(kind, share, amount);
     }
 
-    /// A request is read and begun from here to [#stopTiming].
+    /// Starts measuring the time to parse and start a request, until [#stopTiming].
     void startTiming(RequestContext request) {
         stopTiming();
         if (!meter.quotas().isEmpty()) {
@@ -83,7 +84,7 @@ final class QuotaThrottle {
         }
     }
 
-    /// Lets a fetch bring no more than may come at once: else its client would wait for long.
+    /// Caps a fetch at the burst size. Otherwise the client would be throttled for a long time.
     void capFetchSize(RequestContext request, FetchRequestData fetch) {
         EffectiveQuota share = meter.quotas().isEmpty() ? null : quotaFor(QuotaKind.FETCHED, request);
         if (share != null) {
@@ -92,9 +93,10 @@ final class QuotaThrottle {
         }
     }
 
-    /// Counts a request and its answer, and puts into the answer how long the client has to wait.
+    /// Charges a request and its response to the quotas, and sets the throttle time in the
+    /// response.
     ///
-    /// @return that time in milliseconds
+    /// @return the throttle time in milliseconds
     int recordUsage(RequestContext request, int requestBytes, @Nullable ApiMessage response) {
         if (meter.quotas().isEmpty()) {
             return 0;
@@ -115,12 +117,12 @@ final class QuotaThrottle {
         return throttleMs;
     }
 
-    /// Whether no request may begin.
+    /// Whether requests must not start now.
     boolean isThrottled() {
         return timer != null;
     }
 
-    /// @param onResume runs when requests may begin again
+    /// @param onResume runs when requests may start again
     void throttle(EventExecutor loop, int throttleMs, Runnable onResume) {
         long until = meter.nanoTime() + TimeUnit.MILLISECONDS.toNanos(throttleMs);
         if (timer == null || until - untilNanos > 0) {

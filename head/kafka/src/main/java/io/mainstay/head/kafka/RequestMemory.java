@@ -4,11 +4,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Bounds the bytes of large requests that all connections hold together. Connections get their
-/// turn in the order in which they asked. Thread-safe.
+/// Bounds the total bytes of requests held by all connections. Reservations are granted in FIFO
+/// order. Thread-safe.
 final class RequestMemory {
 
-    /// Memory for one request, granted or still waited for.
+    /// Memory for one request, either granted or pending.
     static final class Reservation {
         private final int bytes;
         private final Runnable onGranted;
@@ -28,12 +28,12 @@ final class RequestMemory {
 
     private long reservedBytes;
 
-    /// @param maxBytes a request that is larger is admitted alone
+    /// @param maxBytes the limit; a single larger request is admitted alone
     RequestMemory(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /// @return true if it is granted at once; its callback does not run then
+    /// @return true if the memory is granted at once, in which case the callback does not run
     synchronized boolean reserve(Reservation reservation) {
         if (waiting.isEmpty() && tryGrant(reservation)) {
             return true;
@@ -42,7 +42,7 @@ final class RequestMemory {
         return false;
     }
 
-    /// Ends a reservation, whether it was granted or not.
+    /// Releases a granted reservation, or cancels a pending one.
     void release(Reservation reservation) {
         List<Reservation> granted = new ArrayList<>();
         synchronized (this) {

@@ -2,31 +2,32 @@ package io.mainstay.head.kafka;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Bytes of records that clients asked for and have not taken yet, of all connections together. They are in the heap, and thousands of clients on slow lines may read at once:
-/// the more there are, the fewer records an answer has. Any thread.
+/// Tracks the record bytes in fetch responses that clients have not read yet, across all
+/// connections. These bytes are on the heap, and thousands of slow clients may fetch at once. The
+/// more memory is in use, the smaller each new response gets. Thread-safe.
 final class ResponseMemory {
 
-    /// Of one answer. A client that wants more asks again.
+    /// Limit of one response. A client that wants more fetches again.
     private static final int MAX_RESPONSE_BYTES = 8 << 20;
 
     private static final int MIN_RESPONSE_BYTES = 64 << 10;
 
-    /// An answer may have this part of what is left.
+    /// One response may use this fraction (1/n) of the free space.
     private static final int FREE_SPACE_DIVISOR = 8;
 
     private final long maxBytes;
     private final AtomicLong bytes = new AtomicLong();
 
-    /// @param maxBytes of all answers, as a rule: each may have [#MIN_RESPONSE_BYTES] all the same,
-    ///     and one batch of records however large it is
+    /// @param maxBytes a soft limit for all responses; each may still have [#MIN_RESPONSE_BYTES],
+    ///     and one record batch of any size
     ResponseMemory(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /// Begins to read records for an answer.
+    /// Reserves memory before reading the records of a response.
     ///
-    /// @param requested bytes
-    /// @return how many it may have, to be given back by [#release]
+    /// @param requested the bytes that the client requested
+    /// @return the bytes granted, which the caller must return with [#release]
     int reserve(int requested) {
         long limit = Math.clamp((maxBytes - bytes.get()) / FREE_SPACE_DIVISOR, MIN_RESPONSE_BYTES, MAX_RESPONSE_BYTES);
         int granted = (int) Math.clamp(requested, 0, limit);
@@ -34,7 +35,7 @@ final class ResponseMemory {
         return granted;
     }
 
-    /// An answer of that size waits for its client.
+    /// Counts a response of this size that waits for its client to read it.
     void add(long size) {
         bytes.addAndGet(size);
     }

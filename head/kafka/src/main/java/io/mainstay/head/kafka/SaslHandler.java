@@ -25,11 +25,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// How a client says who it is: SASL with the mechanism PLAIN. Event loop only.
+/// Authenticates a client with SASL, using PLAIN or SCRAM. Confined to the event loop.
 ///
 /// ```
 /// SaslHandshake (mechanism) → SaslAuthenticate (token)     clients of Kafka 1.0 and later
-/// SaslHandshake 0 (mechanism) → token without a header     older ones, and kafka-python
+/// SaslHandshake 0 (mechanism) → token without a header     older clients, and kafka-python
 /// ```
 final class SaslHandler {
 
@@ -45,7 +45,7 @@ final class SaslHandler {
     private final AccessControl access;
     private final boolean enabled;
 
-    /// Empty: none yet.
+    /// Empty until a handshake has succeeded.
     private String chosenMechanism = "";
 
     private @Nullable ScramExchange scram;
@@ -62,7 +62,7 @@ final class SaslHandler {
         return key == ApiKeys.SASL_HANDSHAKE || key == ApiKeys.SASL_AUTHENTICATE;
     }
 
-    /// Whether the next bytes are a token and no request.
+    /// Whether the next frame is a raw SASL token instead of a request.
     boolean expectsRawToken() {
         return rawTokenExpected;
     }
@@ -142,7 +142,8 @@ final class SaslHandler {
         call.respond(new SaslAuthenticateResponseData().setAuthBytes(challenge));
     }
 
-    /// A token of an older client. Who is refused is disconnected: there is no other way to say it.
+    /// Handles a raw token from an older client. A rejected client is disconnected, because this
+    /// format has no error response.
     void onRawToken(ChannelHandlerContext context, ByteBuffer bytes, KafkaClientState caller) throws IOException {
         rawTokenExpected = false;
         byte[] token = new byte[bytes.remaining()];

@@ -31,7 +31,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Secrets for SCRAM by Kafka's admin client and `kafka-configs.sh`, of users who are there.
+/// Describes and alters the SCRAM credentials of existing users, for Kafka's admin client and
+/// `kafka-configs.sh`.
 record ScramCalls(AccessControl access) {
 
     private static final String UNKNOWN_USER = "User does not exist; create it with 'mainstay user add'";
@@ -89,7 +90,7 @@ record ScramCalls(AccessControl access) {
                         Stream.concat(
                                 request.deletions().stream().map(ScramCredentialDeletion::name),
                                 request.upsertions().stream().map(ScramCredentialUpsertion::name)));
-        // One after the other, since all of them add to the response.
+        // Run the changes sequentially, since they all add to the response.
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (String name : duplicates) {
             all = all.thenCompose(_ -> addResult(response, name, Errors.DUPLICATE_RESOURCE, DUPLICATE_USER));

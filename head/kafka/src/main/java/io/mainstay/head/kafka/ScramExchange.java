@@ -17,7 +17,8 @@ import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
 import javax.security.sasl.SaslException;
 
-/// One client who proves with SCRAM that it knows a password, by Kafka's own classes. Event loop only.
+/// Runs the SCRAM exchange with one client, using Kafka's own SASL server. Confined to the event
+/// loop.
 final class ScramExchange {
 
     private final ScramMechanism mechanism;
@@ -55,7 +56,7 @@ final class ScramExchange {
         }
     }
 
-    /// The answer to a token; `null` if it proves nothing.
+    /// Returns the server's reply to a token, or `null` if authentication failed.
     byte @Nullable [] evaluate(byte[] token) {
         try {
             return server.evaluateResponse(token);
@@ -64,7 +65,7 @@ final class ScramExchange {
         }
     }
 
-    /// Who has proven it; `null`: not yet.
+    /// Returns the authenticated user, or `null` if the exchange is not complete.
     @Nullable String authenticatedUser() {
         return server.isComplete() ? server.getAuthorizationID() : null;
     }

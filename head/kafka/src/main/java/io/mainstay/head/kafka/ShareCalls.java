@@ -23,7 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Members of share groups take records and settle them.
+/// Handles ShareFetch and ShareAcknowledge, with which share group members acquire and acknowledge
+/// records.
 record ShareCalls(TopicStore logs, TopicResolver topics, ShareGroupDelivery shares, ResponseMemory responseMemory) {
 
     /// Topics have ids in all versions.
@@ -70,7 +71,8 @@ record ShareCalls(TopicStore logs, TopicResolver topics, ShareGroupDelivery shar
         return new ShareSession.Key(group, member);
     }
 
-    /// `null`: there is none with that number, and the client was told so.
+    /// Returns the session, or `null` after rejecting the request because the session or epoch is
+    /// invalid.
     private @Nullable ShareSession continueSession(KafkaCall call, ShareSession.Key key, int epoch) {
         ShareSession existing = call.caller().shareSessions().get(key);
         if (existing == null) {
@@ -134,7 +136,8 @@ record ShareCalls(TopicStore logs, TopicResolver topics, ShareGroupDelivery shar
                         });
     }
 
-    /// With no verdict for a type that does not exist, which is refused later as too few.
+    /// Converts an acknowledgement batch. An unknown type gives an empty list, which
+    /// [#isWellFormed] rejects later.
     static AckBatch toAcknowledgements(long first, long last, List<Byte> types) {
         List<AckType> each = new ArrayList<>();
         for (byte type : types) {

@@ -28,7 +28,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// One fetch of a member of a share group: settles what it brings, then takes records, and waits for some as long as the member wants. On its event loop, but for what it is told.
+/// Executes one ShareFetch request. Applies its acknowledgements, then acquires records, waiting up
+/// to the member's maximum wait time. Confined to the event loop, except for read and change
+/// callbacks.
 final class ShareFetchOperation {
 
     private static final int MAX_WAIT_MS = 5 * 60_000;
@@ -44,13 +46,14 @@ final class ShareFetchOperation {
     private int nextIndex;
     private int bytes;
 
-    /// What the answer may have; 0 while nothing is read for it.
+    /// The memory reserved for the response; 0 while no read is in progress.
     private int maxBytes;
 
     private int records;
     private boolean failed;
 
-    /// Whether something could not be read, or compaction left nothing there: then it waits for a change.
+    /// Whether a read failed or found only compacted records. The fetch then waits for a change
+    /// instead of reading again.
     private boolean awaitChange;
 
     private boolean finished;
@@ -72,8 +75,8 @@ final class ShareFetchOperation {
         this.session = session;
     }
 
-    /// @param closesSession whether the member goes: it gets nothing more and gives back what it
-    ///     has
+    /// @param closesSession whether the member is leaving; it acquires nothing more and releases
+    ///     its records
     void start(boolean closesSession) {
         List<CompletableFuture<?>> acknowledgements = new ArrayList<>();
         for (FetchTopic topic : request.topics()) {
@@ -149,7 +152,7 @@ final class ShareFetchOperation {
         readNext();
     }
 
-    /// Reads until one read is not answered at once.
+    /// Reads partitions until one read does not complete synchronously.
     private void readNext() {
         while (!finished && nextIndex < partitions.size() && records < request.maxRecords() && remainingBytes() > 0) {
             ShareSession.Partition part = partitions.get(nextIndex++);
@@ -263,7 +266,7 @@ final class ShareFetchOperation {
         }
         watches.add(calls.logs().watch(watched, wake));
         watches.add(calls.shares().watch(watched, wake));
-        // What came between reading and watching.
+        // Catch records that arrived between reading and watching.
         for (ShareSession.Partition part : awaitChange ? List.<ShareSession.Partition>of() : partitions) {
             TopicView topic = calls.topic(part.topic());
             if (topic == null || calls.shares().nextFetchOffset(key.group(), topic, part.partition()) >= 0) {
@@ -280,7 +283,7 @@ final class ShareFetchOperation {
     }
 
     private void onTimeout() {
-        // Whoever reads at the moment sees that the time is over and answers.
+        // A read in progress notices the timeout itself and responds.
         if (!finished && !watches.isEmpty()) {
             respond();
         }

@@ -10,7 +10,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Which partitions a member of a share group reads over one connection: it names them once, and then what changes. Each request has the next number, from 1 on. Event loop only.
+/// The partitions that a share group member reads over one connection. The member lists them once,
+/// and afterwards sends only changes. Each request carries the next epoch, starting at 1. Confined
+/// to the event loop.
 final class ShareSession {
 
     static final int INITIAL_EPOCH = 0;
@@ -23,7 +25,7 @@ final class ShareSession {
 
     record Partition(Uuid topic, int partition) {}
 
-    /// @return false if it is not the next one
+    /// Advances the epoch. Returns `false` if `epoch` is not the expected one.
     boolean acceptEpoch(int epoch) {
         if (epoch != nextEpoch) {
             return false;
@@ -44,7 +46,7 @@ final class ShareSession {
         }
     }
 
-    /// The first one comes last the next time, so that each has its turn.
+    /// Returns the partitions and moves the first to the end, so that they are served round-robin.
     List<Partition> rotate() {
         List<Partition> all = List.copyOf(partitions);
         if (all.size() > 1) {

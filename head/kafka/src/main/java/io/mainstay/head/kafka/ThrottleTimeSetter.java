@@ -5,7 +5,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import java.lang.reflect.Method;
 import java.util.Optional;
 
-/// The field of almost all answers that says how long a client has to wait. The generated classes have it each for itself, without a type in common.
+/// Sets `throttleTimeMs`, which almost all responses have. Uses reflection, because Kafka's
+/// generated classes have no common type for this field.
 final class ThrottleTimeSetter {
 
     private static final ClassValue<Optional<Method>> SETTERS =
@@ -22,7 +23,7 @@ final class ThrottleTimeSetter {
 
     private ThrottleTimeSetter() {}
 
-    /// Does nothing where an answer has no such field.
+    /// Does nothing if the response has no such field.
     static void set(ApiMessage response, int throttleMs) {
         SETTERS.get(response.getClass())
                 .ifPresent(

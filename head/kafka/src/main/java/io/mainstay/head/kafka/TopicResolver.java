@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.UUID;
 
-/// Topics as requests name them: newer ones by id, older ones by name.
+/// Resolves the topics in requests. Newer versions identify them by id, older ones by name.
 record TopicResolver(TopicStore logs) {
 
-    /// @param version of the request
-    /// @param firstVersionWithIds the first version that has ids
+    /// @param version the request's API version
+    /// @param firstVersionWithIds the first version that uses topic ids
     @Nullable TopicView find(short version, int firstVersionWithIds, String name, Uuid id) {
         return version >= firstVersionWithIds
                 ? logs.topics()
@@ -23,12 +23,12 @@ record TopicResolver(TopicStore logs) {
                 : logs.topics().topic(name);
     }
 
-    /// Whether a topic is the node's own: nobody else writes to it or deletes it.
+    /// Whether a topic is internal. Clients can neither write to it nor delete it.
     static boolean isInternal(String name) {
         return name.equals(ConsumerGroupCoordinator.TOPIC) || name.equals(TransactionCoordinator.TOPIC);
     }
 
-    /// What is said of a topic that was not found.
+    /// Returns the error for a topic that was not found.
     static Errors notFoundError(short version, int firstVersionWithIds) {
         return version >= firstVersionWithIds ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
@@ -37,9 +37,9 @@ record TopicResolver(TopicStore logs) {
         return new Uuid(topic.id().getMostSignificantBits(), topic.id().getLeastSignificantBits());
     }
 
-    /// Compares the epoch that a client knows with that of who leads now.
+    /// Compares the client's leader epoch with the current one.
     ///
-    /// @param clientEpoch -1: the client does not say
+    /// @param clientEpoch -1 if the client sent none
     static Errors epochError(int clientEpoch, int leaderEpoch) {
         if (clientEpoch == -1 || clientEpoch == leaderEpoch) {
             return Errors.NONE;

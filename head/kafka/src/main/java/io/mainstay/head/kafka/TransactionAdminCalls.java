@@ -23,7 +23,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Tells admins which producers have a transaction open, since when, and where.
+/// Handles ListTransactions and DescribeTransactions, which show each producer's transaction state,
+/// start time and partitions.
 record TransactionAdminCalls(TopicStore logs, ProducerTransactions transactions, Clock clock) {
 
     private static final Set<String> STATES =
@@ -37,7 +38,7 @@ record TransactionAdminCalls(TopicStore logs, ProducerTransactions transactions,
                     "Dead",
                     "PrepareEpochFence");
 
-    /// Kafka's name for the state of a transaction.
+    /// Returns Kafka's name for the state of a transaction.
     private static String stateOf(TransactionDescription transaction) {
         return switch (transaction.state()) {
             case OPEN -> "Ongoing";
@@ -134,7 +135,7 @@ record TransactionAdminCalls(TopicStore logs, ProducerTransactions transactions,
                         .setProducerEpoch(transaction.producer().epoch());
         for (long partition : transaction.partitions()) {
             TopicView topic = logs.topics().topic(TopicView.numberOf(partition));
-            // One that is gone has nothing open.
+            // A deleted topic has no open transaction.
             if (topic != null) {
                 add(state, topic.name(), TopicView.indexOf(partition));
             }

@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/// Keeps topics that a user may not describe out of the responses about groups and transactions, as Kafka does.
+/// Removes the topics that a user may not describe from responses about groups and transactions, as
+/// Kafka does.
 record UnauthorizedTopicFilter(KafkaCall call, KafkaPermissions permissions) {
 
     private static final short DENIED = Errors.TOPIC_AUTHORIZATION_FAILED.code();

@@ -24,7 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// Answers with records, of a size for one buffer and for many, as Kafka's own classes read them.
+/// Encodes responses with records, small enough for one buffer or needing many, and parses them
+/// with Kafka's own classes.
 class KafkaResponseEncoderTest {
 
     private static final short VERSION = 12;
@@ -32,7 +33,8 @@ class KafkaResponseEncoderTest {
 
     private final Random random = new Random(1);
 
-    /// Cut anywhere, as batches are in the heap and beside it.
+    /// Splits the bytes at random positions, as stored batches are split between heap and off-heap
+    /// memory.
     private StoredRecords split(byte[] all) {
         return new StoredRecords() {
             @Override

@@ -21,7 +21,7 @@ class ListenerSettingsTest {
 
     private static final TlsKeyFiles NODE_KEYS = new TlsKeyFiles(Path.of("node.pem"), Path.of("node.key"));
 
-    /// @param given `key=value`
+    /// @param given settings as `key=value`
     private static ListenerSettings read(String... given) {
         List<Setting> settings = new ArrayList<>(ListenerSettings.settings());
         settings.addAll(KafkaHeadFactory.PLAIN.settings());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/// How large an answer may be while others wait for their clients.
+/// Tests the size granted to a response while other responses wait for their clients.
 class ResponseMemoryTest {
 
     private static final int MAX = 32 << 20;

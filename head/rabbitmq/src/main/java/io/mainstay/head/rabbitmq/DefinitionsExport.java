@@ -17,13 +17,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/// Definitions as RabbitMQ writes them, so that RabbitMQ reads them too; but for passwords hashed by us, whose users must be given new ones there.
-/// What belongs to one connection, and what every virtual host has, is left out.
+/// Exports definitions in RabbitMQ's format, so that RabbitMQ can import them. Users whose
+/// passwords were hashed by Mainstay need new passwords there. Exclusive queues and built-in
+/// exchanges are omitted.
 final class DefinitionsExport {
 
     private DefinitionsExport() {}
 
-    /// Everything.
+    /// Exports the definitions of all virtual hosts.
     static Map<String, @Nullable Object> exportAll(ManagementServices services) {
         AccessControl access = services.access();
         Collection<VhostView> vhosts = services.view().vhosts();
@@ -43,7 +44,7 @@ final class DefinitionsExport {
         return all;
     }
 
-    /// What is in one virtual host, without its name.
+    /// Exports the contents of one virtual host, without the `vhost` field.
     static Map<String, @Nullable Object> exportVhost(VhostView vhost, ManagementServices services) {
         Map<String, @Nullable Object> all = new LinkedHashMap<>();
         putVersion(all, services);
@@ -110,7 +111,7 @@ final class DefinitionsExport {
         return !queue.isExclusive();
     }
 
-    /// Not one that every virtual host has.
+    /// Whether the exchange is not one of the built-in exchanges of every virtual host.
     private static boolean isUserDefined(ExchangeView exchange) {
         return !exchange.name().isEmpty() && !exchange.name().startsWith("amq.");
     }
@@ -146,7 +147,7 @@ final class DefinitionsExport {
         return fields;
     }
 
-    /// Operator policies and limits.
+    /// Returns operator policies and virtual host limits as runtime parameters.
     static List<Map<String, @Nullable Object>> parameters(Collection<VhostView> vhosts) {
         List<Map<String, @Nullable Object>> parameters = operatorPolicies(vhosts);
         for (VhostView vhost : vhosts) {

@@ -30,25 +30,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/// Takes definitions in, in the order in which they need one another: users, virtual hosts, permissions, parameters, policies, exchanges, queues,
-/// bindings. Everything is read before anything is changed, so a file of the wrong form changes nothing. Then each item is tried; one that is refused
-/// does not keep the others back. What is there already under its name stays as it is, as at RabbitMQ.
+/// Imports definitions in dependency order: users, virtual hosts, permissions, parameters,
+/// policies, exchanges, queues, bindings.
+///
+/// The whole file is parsed before the first change, so a malformed file changes nothing. Every
+/// item is then attempted, and a rejected item does not stop the others. An existing object of the
+/// same name is left unchanged, as in RabbitMQ.
 final class DefinitionsImport {
 
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionsImport.class);
 
-    /// Changes under way at a time: they share the proposals, and the fsyncs, of the raft group.
+    /// Maximum number of concurrent changes. They share the raft group's proposals and fsyncs.
     private static final int MAX_CONCURRENCY = 64;
 
-    /// Sentences in an answer; the log has them all.
+    /// Maximum number of messages in a response. The log contains all of them.
     private static final int MAX_REPORTED = 20;
 
     private static final String QUEUE_TYPE = "x-queue-type";
 
-    /// Exchanges for what RabbitMQ tells of itself, such as its log; `rabbitmqctl` exports them, too.
+    /// Prefix of RabbitMQ's internal exchanges, such as the one for its log. `rabbitmqctl` exports
+    /// them too.
     private static final String SYSTEM_EXCHANGE_PREFIX = "amq.rabbitmq.";
 
-    /// What an export says of the virtual host that it was made of.
+    /// Fields that describe the source virtual host of an export.
     private static final Set<String> VHOST_METADATA_FIELDS = Set.of("metadata", "tags", "limits");
 
     private final ManagementServices services;
@@ -60,19 +64,19 @@ final class DefinitionsImport {
     private final List<String> notes = Collections.synchronizedList(new ArrayList<>());
     private final List<String> failures = Collections.synchronizedList(new ArrayList<>());
 
-    /// @param work completes with what was wrong, empty: nothing
-    /// @param runsFirst to be done before others of its section
+    /// @param work completes with an error message, or an empty string on success
+    /// @param runsFirst whether the item must precede the others in its section
     private record Item(String description, boolean runsFirst, Supplier<CompletableFuture<String>> work) {
         Item(String description, Supplier<CompletableFuture<String>> work) {
             this(description, false, work);
         }
     }
 
-    /// What became of it.
+    /// The result of an import.
     ///
-    /// @param items how many there were
-    /// @param notes what was left out or is otherwise here
-    /// @param failures what was refused
+    /// @param items the total number of items
+    /// @param notes items that were skipped or that differ from the file
+    /// @param failures items that were rejected
     record Result(int items, List<String> notes, List<String> failures) {
 
         void log() {
@@ -92,7 +96,8 @@ final class DefinitionsImport {
         }
     }
 
-    /// @param targetVhost the virtual host that everything goes into, `null`: as the items say
+    /// @param targetVhost the virtual host to import everything into, or `null` to use each item's
+    ///     own
     private DefinitionsImport(
             ManagementServices services, ManagementUser caller, Executor loop, @Nullable String targetVhost) {
         this.services = services;
@@ -101,8 +106,8 @@ final class DefinitionsImport {
         this.targetVhost = targetVhost;
     }
 
-    /// @param loop goes on with the work
-    /// @throws ManagementApiException if the form is wrong; nothing was changed then
+    /// @param loop runs the asynchronous steps
+    /// @throws ManagementApiException if the file is malformed; nothing is changed then
     static CompletableFuture<Result> run(
             ManagementServices services, ManagementUser caller, Executor loop, RabbitJsonBody body, @Nullable String targetVhost)
             throws ManagementApiException {
@@ -118,7 +123,7 @@ final class DefinitionsImport {
     private void parse(RabbitJsonBody body) throws ManagementApiException {
         if (targetVhost == null) {
             List<Item> users = parseSection(body, "users", this::parseUser);
-            // An administrator first: others cannot be made without one.
+            // Create an administrator first, because other users cannot be created without one.
             users.sort((a, b) -> Boolean.compare(b.runsFirst(), a.runsFirst()));
             sections.add(users);
             sections.add(parseSection(body, "vhosts", this::parseVhost));
@@ -226,7 +231,7 @@ final class DefinitionsImport {
         return CompletableFuture.completedFuture(error);
     }
 
-    /// One after the other; the first that is refused ends it.
+    /// Applies the changes sequentially and stops at the first rejection.
     private CompletableFuture<String> applyInOrder(List<TopologyChange> changes) {
         CompletableFuture<String> all = success();
         for (TopologyChange change : changes) {
@@ -384,7 +389,8 @@ final class DefinitionsImport {
                 });
     }
 
-    /// As JSON sees them: numbers of other widths are the same. The type of a queue is compared by itself.
+    /// Compares arguments as JSON, so numbers of different widths are equal. The queue type is
+    /// compared separately.
     private static boolean argumentsEqual(FieldTable left, FieldTable right) {
         Map<String, @Nullable Object> one = FieldTableJson.toDefinitionsJson(left);
         Map<String, @Nullable Object> other = FieldTableJson.toDefinitionsJson(right);
@@ -414,7 +420,8 @@ final class DefinitionsImport {
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         boolean first = true;
         for (List<Item> section : sections) {
-            // The first user decides whether there are others: one after the other.
+            // Import users sequentially, because the first user determines whether others can be
+            // created.
             int concurrency = first && targetVhost == null ? 1 : MAX_CONCURRENCY;
             first = false;
             all = all.thenCompose(ignored -> runSection(new ArrayDeque<>(section), concurrency));
@@ -439,7 +446,8 @@ final class DefinitionsImport {
         return CompletableFuture.allOf(workers.toArray(CompletableFuture[]::new));
     }
 
-    /// One item after the other, until none is left. Not by recursion where an item is done at once: there may be thousands.
+    /// Runs items sequentially until none is left. Items that complete immediately are handled in a
+    /// loop, because recursing over thousands could overflow the stack.
     private CompletableFuture<Void> runWorker(Deque<Item> waiting) {
         while (true) {
             Item item;

@@ -15,23 +15,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Field tables as JSON objects and back. JSON knows fewer types: integers come back as 64 bits, fractions as doubles, as at RabbitMQ.
+/// Converts between AMQP field tables and JSON objects. JSON has fewer types, so integers come back
+/// as 64-bit values and fractions as doubles, as in RabbitMQ.
 final class FieldTableJson {
 
-    /// Bytes of the name of a field.
+    /// Maximum length of a field name.
     private static final int MAX_NAME_BYTES = 255;
 
-    /// Tables in tables.
+    /// Maximum nesting depth of tables.
     private static final int MAX_DEPTH = 32;
 
     private FieldTableJson() {}
 
-    /// As RabbitMQ's API shows it: a field without a value is the text `undefined`.
+    /// Converts a table as RabbitMQ's API does: a void field becomes the string `undefined`.
     static Map<String, @Nullable Object> toJson(FieldTable table) {
         return fields(table, "undefined");
     }
 
-    /// For definitions, which are read again: a field without a value is `null`.
+    /// Converts a table for definitions, which are imported again: a void field becomes `null`.
     static Map<String, @Nullable Object> toDefinitionsJson(FieldTable table) {
         return fields(table, null);
     }

@@ -20,11 +20,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Takes messages from a queue, one after the other, and shows them. All are held until the last one is there: otherwise one that goes back would come
-/// again. Lives on one event loop, for one request.
+/// Fetches messages from a queue one at a time and returns them as JSON. All stay unacked until the
+/// last one is fetched, because a requeued message would be fetched again. An instance serves one
+/// request on one event loop.
 final class GetMessagesCall {
 
-    /// What becomes of the messages.
+    /// Determines how the fetched messages are settled.
     enum AckMode {
         ACK_REQUEUE_TRUE(Settlement.REQUEUE),
         ACK_REQUEUE_FALSE(Settlement.ACK),
@@ -38,12 +39,13 @@ final class GetMessagesCall {
         }
     }
 
-    /// @param count messages at most
-    /// @param base64 whether bodies that are text are shown as base64 too
-    /// @param truncate bytes of a body that are shown, -1: all
+    /// @param count the maximum number of messages
+    /// @param base64 whether text bodies are also returned as base64
+    /// @param truncate the maximum number of bytes returned per body, or -1 for all
     record Options(int count, AckMode mode, boolean base64, int truncate) {}
 
-    /// Bodies that are shown in one answer; fewer messages than asked for come then.
+    /// Limit on the total body size of one response. Once it is reached, fewer messages than
+    /// requested are returned.
     private static final long MAX_RESPONSE_BYTES = 32L << 20;
 
     private final RabbitRequest request;

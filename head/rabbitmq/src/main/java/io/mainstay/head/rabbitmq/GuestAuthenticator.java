@@ -9,8 +9,9 @@ import io.mainstay.head.base.AuthResult;
 
 import java.util.function.Consumer;
 
-/// RabbitMQ asks for credentials always, and has one user from the start. So does this port: while the node has no users, `guest` with the password
-/// `guest` is an administrator here. That this user comes from this machine only is [io.mainstay.head.base.GuestRule]'s business.
+/// Always requires credentials and provides an initial user, as RabbitMQ does. While the node has
+/// no users, `guest` with the password `guest` is an administrator on this port.
+/// [io.mainstay.head.base.GuestRule] restricts that user to localhost.
 record GuestAuthenticator(Authenticator users) implements Authenticator {
 
     private static final AuthCredentials GUEST =

@@ -16,21 +16,22 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// What happens when a user is made here while there are none: `guest`, who was there without being kept, becomes one of them first, so that whoever
-/// works with guest/guest goes on until somebody removes it, as at RabbitMQ.
+/// Turns the implicit `guest` into a stored user before the first user is created through this API.
+/// Clients that use guest/guest then keep working until an operator deletes that user, as in
+/// RabbitMQ.
 final class GuestUserBootstrap {
 
     private static final Logger LOG = LoggerFactory.getLogger(GuestUserBootstrap.class);
     static final String DEFAULT_VHOST = "/";
     private static final String ALL = ".*";
 
-    /// What guest may there.
+    /// The permission of guest in the default virtual host.
     static final PermissionView PERMISSION =
             new PermissionView(AccessLimits.GUEST, DEFAULT_VHOST, ALL, ALL, ALL);
 
     private GuestUserBootstrap() {}
 
-    /// Completes with [AccessOutcome.Done] when other users may be made.
+    /// Completes with [AccessOutcome.Done] when other users can be created.
     static CompletableFuture<AccessOutcome> persistGuest(ManagementServices services) {
         AccessControl access = services.access();
         if (access.isAuthRequired()) {
@@ -54,7 +55,7 @@ final class GuestUserBootstrap {
                                 : CompletableFuture.completedFuture(outcome));
     }
 
-    /// Clients that came without credentials so far want to know why they are refused.
+    /// Logs a warning that explains why clients without credentials will now be rejected.
     static void warnAuthRequired(ManagementServices services) {
         if (!services.access().isAuthRequired()) {
             LOG.warn(

@@ -1,6 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
-/// A request that gets an error of RabbitMQ's form.
+/// Rejects a request with an error response in RabbitMQ's format.
 final class ManagementApiException extends Exception {
 
     private static final long serialVersionUID = 1L;
@@ -18,7 +18,7 @@ final class ManagementApiException extends Exception {
         return new ManagementApiException(400, "bad_request", reason);
     }
 
-    /// What the path names is not there.
+    /// The object named in the path does not exist.
     static ManagementApiException notFound() {
         return new ManagementApiException(404, "Object Not Found", "Not Found");
     }
@@ -27,7 +27,7 @@ final class ManagementApiException extends Exception {
         return new ManagementApiException(404, "not_found", reason);
     }
 
-    /// RabbitMQ answers 401 also where somebody is known and may not.
+    /// RabbitMQ responds with 401 even if the user is authenticated and only lacks permission.
     static ManagementApiException notAuthorised(String reason) {
         return new ManagementApiException(401, "not_authorised", reason);
     }

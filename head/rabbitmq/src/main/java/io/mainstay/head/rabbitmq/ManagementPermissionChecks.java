@@ -4,7 +4,8 @@ import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.message.FieldTable;
 
-/// What a declaration needs beside the right to configure what it declares: whoever leads messages into an exchange must be allowed to write there.
+/// Checks the permissions that a declaration needs in addition to configure. A user that routes
+/// messages into an exchange needs write permission on it.
 final class ManagementPermissionChecks {
 
     private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
@@ -20,7 +21,7 @@ final class ManagementPermissionChecks {
         }
     }
 
-    /// Topic permissions are of topic exchanges only.
+    /// Topic permissions apply to topic exchanges only.
     static void checkTopic(RabbitRequest request, String exchange, Operation operation, String key)
             throws ManagementApiException {
         ExchangeView view = request.vhost().exchange(exchange);

@@ -9,16 +9,17 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One call of the management API.
+/// A route of the management API.
 ///
-/// @param path a part in braces stands for any one part; `{vhost}` must be one that is there and that the caller sees (to change: enters)
+/// @param path a segment in braces matches any single segment; `{vhost}` must name an existing
+///     virtual host that the caller may view (or modify, for a write)
 record ManagementRoute(HttpMethod method, String path, RequiredUserTag requiredTag, RouteHandler handler) implements HttpRoute {
 
     static final String VHOST = "vhost";
 
     private static final Pattern PARAMETER = Pattern.compile("\\{(\\w+)}");
 
-    /// What it does. On the connection's event loop.
+    /// Handles a request on the connection's event loop.
     interface RouteHandler {
         void run(RabbitRequest request) throws ManagementApiException;
     }
@@ -39,9 +40,9 @@ record ManagementRoute(HttpMethod method, String path, RequiredUserTag requiredT
         return new ManagementRoute(HttpMethod.DELETE, path, requiredTag, handler);
     }
 
-    /// What stands for the parts in braces, by the names there.
+    /// Maps the names in braces to their values.
     ///
-    /// @param values of [#match], in their order
+    /// @param values the segments found by [#match], in order
     Map<String, String> toPathParams(List<String> values) {
         Map<String, String> params = new HashMap<>();
         Matcher name = PARAMETER.matcher(path);
@@ -58,7 +59,8 @@ record ManagementRoute(HttpMethod method, String path, RequiredUserTag requiredT
         return requested.equals(method) || (requested == HttpMethod.HEAD && method == HttpMethod.GET);
     }
 
-    /// Permissions are an administrator's, for whatever virtual host: that one is not there is told with them.
+    /// Whether the route manages permissions. These routes are for administrators, apply to any
+    /// virtual host, and report a missing one themselves.
     boolean isPermissionRoute() {
         return path.contains("permissions/{" + VHOST + "}/");
     }

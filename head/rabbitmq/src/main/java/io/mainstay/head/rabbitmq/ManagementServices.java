@@ -9,12 +9,12 @@ import io.mainstay.platform.Clock;
 
 import java.util.function.Supplier;
 
-/// What all calls are made of.
+/// The dependencies shared by all management API handlers.
 ///
-/// @param adminUrl where the console is
-/// @param totals figures over all queues
-/// @param rates figures per second
-/// @param metrics for Prometheus
+/// @param adminUrl supplies the console URL
+/// @param totals stats aggregated over all queues
+/// @param rates per-second rates
+/// @param metrics the Prometheus metrics
 record ManagementServices(
         RabbitHeadConfig config,
         Messaging messaging,

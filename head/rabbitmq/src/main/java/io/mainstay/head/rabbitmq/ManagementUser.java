@@ -6,10 +6,11 @@ import io.mainstay.messaging.api.TopologyView.Operation;
 
 import java.util.List;
 
-/// Who asks, with the tags that say what they may see and do. An administrator may everything, without permissions in virtual hosts too.
+/// The authenticated user of a management API request, with the tags that determine its access. An
+/// administrator has full access, even to virtual hosts where it has no permissions.
 record ManagementUser(String name, List<String> tags) {
 
-    /// The name of the default exchange where permissions are asked for.
+    /// The name of the default exchange in permission checks.
     private static final String DEFAULT_EXCHANGE = "amq.default";
 
     ManagementUser {
@@ -32,17 +33,17 @@ record ManagementUser(String name, List<String> tags) {
         return isMonitor() || isPolicymaker() || tags.contains(UserTags.MANAGEMENT);
     }
 
-    /// To read what is in the virtual host.
+    /// Whether the user may read the contents of the virtual host.
     boolean canViewVhost(TopologyView view, String vhost) {
         return isMonitor() || view.permission(name, vhost) != null;
     }
 
-    /// To change what is in it, as far as permissions go.
+    /// Whether the user may change the contents of the virtual host, subject to its permissions.
     boolean canModifyVhost(TopologyView view, String vhost) {
         return isAdministrator() || view.permission(name, vhost) != null;
     }
 
-    /// @throws ManagementApiException with RabbitMQ's sentence
+    /// @throws ManagementApiException with RabbitMQ's error message
     void checkPermission(TopologyView view, String vhost, Operation operation, String resource)
             throws ManagementApiException {
         String resourceName = resource.isEmpty() ? DEFAULT_EXCHANGE : resource;
@@ -61,7 +62,7 @@ record ManagementUser(String name, List<String> tags) {
         }
     }
 
-    /// For the routing key at a topic exchange.
+    /// Checks the permission for a routing key on a topic exchange.
     void checkTopicPermission(
             TopologyView view, String vhost, String exchange, Operation operation, String key)
             throws ManagementApiException {

@@ -13,7 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The properties of a message as RabbitMQ's JSON names them, `delivery_mode` and the like.
+/// Converts message properties to and from RabbitMQ's JSON format, with field names such as
+/// `delivery_mode`.
 final class MessagePropertiesJson {
 
     private static final int MAX_SHORT_BYTES = 255;
@@ -42,7 +43,7 @@ final class MessagePropertiesJson {
         };
     }
 
-    /// Names that are no property are refused: a typing error would be lost otherwise.
+    /// Rejects unknown property names, so that a typo is not silently ignored.
     static MessageProperties fromJson(@Nullable JsonNode value) throws ManagementApiException {
         if (value == null || (value.isArray() && value.isEmpty())) {
             return MessageProperties.NONE;

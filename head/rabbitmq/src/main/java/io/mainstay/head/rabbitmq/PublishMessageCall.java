@@ -20,13 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// `POST /api/exchanges/{vhost}/{exchange}/publish`: answered when the message is durable in every queue that it went to.
+/// Handles `POST /api/exchanges/{vhost}/{exchange}/publish`. Responds once the message is durable
+/// in every queue that it was routed to.
 final class PublishMessageCall {
 
-    /// JSON around a body in base64.
+    /// Allowance for the JSON that surrounds a base64 body.
     private static final int OVERHEAD_BYTES = 1 << 20;
 
-    /// Routing keys, those of CC and BCC among them.
+    /// Maximum number of routing keys, including those in CC and BCC.
     private static final int MAX_KEYS = 1024;
 
     private PublishMessageCall() {}
@@ -183,14 +184,14 @@ final class PublishMessageCall {
                 return ttl;
             }
         } catch (NumberFormatException e) {
-            // Refused below, like one out of bounds.
+            // Rejected below, like a value out of range.
         }
         throw ManagementApiException.badRequest(
                 "406 PRECONDITION_FAILED - invalid expiration '%s', allowed: milliseconds, 0 to %d"
                         .formatted(expiration, ComposedMessage.MAX_TTL_MS));
     }
 
-    /// The routing key, and those that the headers `CC` and `BCC` add.
+    /// Returns the routing key and the keys from the `CC` and `BCC` headers.
     private static Set<String> routingKeys(ComposedMessage message) {
         Set<String> keys = new LinkedHashSet<>();
         keys.add(message.routingKey());

@@ -3,15 +3,16 @@ package io.mainstay.head.rabbitmq;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Who changed users, rights and the like, and what became of it: one line of the logger `audit`. Never a secret.
+/// Writes one line to the `audit` logger per change to users, permissions and similar objects, with
+/// the caller and the outcome. Never logs secrets.
 final class RabbitAuditLog {
 
     private static final Logger LOG = LoggerFactory.getLogger("audit");
 
     private RabbitAuditLog() {}
 
-    /// @param action the change with the names that the client gave; control characters are
-    ///     replaced, so that no name forges a line
+    /// @param action the change, with client-supplied names; control characters are replaced, so
+    ///     that a name cannot forge a log line
     static void log(ManagementUser caller, String action, Object outcome) {
         if (LOG.isInfoEnabled()) {
             LOG.info(

@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/bindings`: from an exchange (`e`) to a queue (`q`) or another exchange (`e`).
+/// Handles `/api/bindings`. A binding leads from an exchange (`e`) to a queue (`q`) or another
+/// exchange (`e`).
 final class RabbitBindingCalls {
 
     private static final int BODY_BYTES = 1 << 20;
@@ -64,7 +65,7 @@ final class RabbitBindingCalls {
         request.respondList(items);
     }
 
-    /// The source must be there; what leads to nothing is an empty list, as at RabbitMQ.
+    /// The source must exist. A missing destination gives an empty list, as in RabbitMQ.
     private static List<BindingView> bindingsBetween(RabbitRequest request, boolean toExchange)
             throws ManagementApiException {
         VhostView vhost = request.vhost();
@@ -89,7 +90,7 @@ final class RabbitBindingCalls {
                 return binding;
             }
         }
-        // A client that escaped the key once only: the routing key itself is left.
+        // If the client escaped the key only once, decoding leaves the plain routing key.
         for (BindingView binding : all) {
             if (binding.arguments().isEmpty() && binding.routingKey().equals(key)) {
                 return binding;
@@ -125,7 +126,7 @@ final class RabbitBindingCalls {
                 });
     }
 
-    /// As RabbitMQ gives it: relative to the path of the request.
+    /// Returns the location relative to the request path, as RabbitMQ does.
     private static String location(
             RabbitRequest request, boolean toExchange, String key, FieldTable arguments)
             throws ManagementApiException {

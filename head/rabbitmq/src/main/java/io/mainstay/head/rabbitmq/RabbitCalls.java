@@ -21,9 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// From a request to its call, in this order: the name it asks for ([HostHeaderCheck]), a browser's
-/// way to the console, who it is, which call it means, and whether its sender may do that
-/// ([RequiredUserTag], and the virtual host that the path names).
+/// Routes management API requests. The steps are, in order: check the Host header
+/// ([HostHeaderCheck]), redirect `/` to the console, authenticate, find the route, and authorize
+/// ([RequiredUserTag] and the virtual host in the path).
 final class RabbitCalls implements Handler<HttpServerRequest> {
 
     private static final Logger LOG = LoggerFactory.getLogger(RabbitCalls.class);
@@ -41,7 +41,7 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
         this.scheme = services.config().web().isTls() ? "https://" : "http://";
     }
 
-    /// Every call there is.
+    /// Returns all routes of the API.
     static List<ManagementRoute> allRoutes() {
         List<ManagementRoute> all = new ArrayList<>();
         all.addAll(RabbitNodeCalls.routes());
@@ -155,13 +155,13 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
                 405, "Method Not Allowed", request.method() + " is not allowed for this path");
     }
 
-    /// A browser says where the page comes from; a tool sends no Origin.
+    /// Browsers send the page's origin. Other tools send no Origin header.
     private boolean isCrossSite(HttpServerRequest request) {
         String origin = request.getHeader("Origin");
         return origin != null && !origin.equals(scheme + request.getHeader("Host"));
     }
 
-    /// An answer to a request that hit a fault of ours.
+    /// Logs an unexpected server error and responds with 500.
     static void sendInternalError(HttpServerRequest request, @Nullable Throwable cause) {
         LOG.error("Request {} {} failed", request.method(), request.path(), cause);
         RabbitJsonResponses.sendError(request, 500, "internal_error", "See the node's log");

@@ -14,7 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/connections`, `/api/channels` and `/api/consumers`. Without the tag `monitoring` one sees one's own.
+/// Handles `/api/connections`, `/api/channels` and `/api/consumers`. Users without the `monitoring`
+/// tag see only their own connections.
 final class RabbitConnectionCalls {
 
     private static final String DEFAULT_REASON = "Closed via management plugin";
@@ -22,7 +23,7 @@ final class RabbitConnectionCalls {
 
     private RabbitConnectionCalls() {}
 
-    /// A call on the connections that its caller sees.
+    /// Handles a request, given the connections that the caller may see.
     private interface ConnectionsHandler {
         void run(RabbitRequest request, List<ClientConnection> visible) throws ManagementApiException;
     }
@@ -72,7 +73,8 @@ final class RabbitConnectionCalls {
                         "/api/consumers/{vhost}", RequiredUserTag.MANAGEMENT, withConnections(RabbitConnectionCalls::consumers)));
     }
 
-    /// Those that the caller may see, of the virtual host that the path names, if it does.
+    /// Returns the connections that the caller may see, restricted to the virtual host in the path
+    /// if there is one.
     private static List<ClientConnection> visibleConnections(
             RabbitRequest request, List<ClientConnection> all) {
         String vhost = request.pathParams().get(ManagementRoute.VHOST);
@@ -101,7 +103,7 @@ final class RabbitConnectionCalls {
                 request.services());
     }
 
-    /// The node to which it is, as RabbitMQ names it.
+    /// Returns the name of the connection's node in RabbitMQ's format.
     private static String nodeName(RabbitRequest request, ClientConnection connection) {
         return connection.node().isEmpty()
                 ? request.services().config().node()
@@ -149,7 +151,7 @@ final class RabbitConnectionCalls {
         request.respondEmpty(204);
     }
 
-    /// Others' connections are closed by an administrator only.
+    /// Only an administrator may close the connections of other users.
     private static void close(RabbitRequest request, ClientConnection connection)
             throws ManagementApiException {
         if (!request.caller().isAdministrator()
@@ -229,14 +231,14 @@ final class RabbitConnectionCalls {
         if (consumer.nextOffset() >= 0) {
             QueueStats stats =
                     queue == null ? QueueStats.NONE : request.services().messaging().stats(queue);
-            // As RabbitMQ calls them where it lists the readers of its streaming protocol.
+            // RabbitMQ uses these field names when it lists stream protocol consumers.
             fields.put("offset", consumer.nextOffset());
             fields.put("offset_lag", consumer.lag(stats));
         }
         return fields;
     }
 
-    /// In milliseconds; 0: none. Always a number: `rabbitmqadmin` reads nothing else.
+    /// Returns 0 if there is no timeout, because `rabbitmqadmin` accepts only a number here.
     private static long consumerTimeoutMs(RabbitRequest request, @Nullable QueueView queue) {
         long queueTimeoutMs = queue == null ? -1 : queue.settings().consumerTimeoutMs();
         return queueTimeoutMs < 0 ? request.services().config().consumerTimeoutMs() : queueTimeoutMs;
@@ -247,7 +249,8 @@ final class RabbitConnectionCalls {
         request.respondList(consumers(request, visible, null));
     }
 
-    /// All consumers of a queue, whoever asks: who sees the queue sees them.
+    /// Returns all consumers of a queue without filtering by caller. A user that can see the queue
+    /// can see its consumers.
     static List<Map<String, @Nullable Object>> consumersOf(
             RabbitRequest request, QueueView queue, List<ClientConnection> all) {
         List<ClientConnection> sameVhost =

@@ -6,10 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/definitions`: everything, or what is in one virtual host.
+/// Handles `/api/definitions`: exports and imports all definitions, or those of one virtual host.
 final class RabbitDefinitionCalls {
 
-    /// Some hundred thousand queues.
+    /// Enough for a few hundred thousand queues.
     private static final int BODY_BYTES = 64 << 20;
 
     private static final String ALL = "/api/definitions";
@@ -62,7 +62,8 @@ final class RabbitDefinitionCalls {
                                 result -> respond(request, result)));
     }
 
-    /// 204 as at RabbitMQ if everything is as the file says, 200 with what is not.
+    /// Responds with 204, like RabbitMQ, if the import matches the file exactly, or with 200 and
+    /// the list of differences.
     private static void respond(RabbitRequest request, DefinitionsImport.Result result)
             throws ManagementApiException {
         result.log();

@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/// Definitions in RabbitMQ's form, for who does not come through RabbitMQ's port. Who may do that is the caller's business.
+/// Exports and imports definitions in RabbitMQ's format for callers outside the management port.
+/// The caller is responsible for authorization.
 final class RabbitDefinitions implements BrokerDefinitions {
 
     private final ManagementServices services;
@@ -39,13 +40,13 @@ final class RabbitDefinitions implements BrokerDefinitions {
                         RabbitMetrics.of(config, messaging, totals, clock)));
     }
 
-    /// Hashes of passwords are in it.
+    /// The result includes password hashes.
     @Override
     public Map<String, @Nullable Object> export() {
         return DefinitionsExport.exportAll(services);
     }
 
-    /// See the page on RabbitMQ's management API.
+    /// See the documentation of the RabbitMQ management API.
     @Override
     public CompletableFuture<ImportResult> load(byte[] json, String user, Executor loop) {
         try {

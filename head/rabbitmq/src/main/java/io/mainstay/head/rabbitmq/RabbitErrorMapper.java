@@ -3,7 +3,8 @@ package io.mainstay.head.rabbitmq;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.messaging.api.TopologyOutcome;
 
-/// The one table from our outcomes to RabbitMQ's answers.
+/// Maps domain outcomes to the error responses of RabbitMQ's management API. This is the only such
+/// mapping.
 final class RabbitErrorMapper {
 
     private RabbitErrorMapper() {}

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/exchanges`. The default exchange is called `amq.default` in a path.
+/// Handles `/api/exchanges`. In a path, the default exchange is named `amq.default`.
 final class RabbitExchangeCalls {
 
     static final String DEFAULT = "amq.default";
@@ -36,12 +36,12 @@ final class RabbitExchangeCalls {
                 ManagementRoute.get(EXCHANGE + "/bindings/destination", RequiredUserTag.MANAGEMENT, RabbitExchangeCalls::destinationBindings));
     }
 
-    /// The name that a part of a path stands for.
+    /// Converts a path segment to an exchange name.
     static String nameFromPath(String segment) {
         return segment.equals(DEFAULT) ? "" : segment;
     }
 
-    /// The exchange that the path names.
+    /// Returns the exchange named in the path.
     static ExchangeView requireExchange(RabbitRequest request) throws ManagementApiException {
         ExchangeView exchange = request.vhost().exchange(nameFromPath(request.pathParam("exchange")));
         if (exchange == null) {
@@ -108,7 +108,7 @@ final class RabbitExchangeCalls {
         request.respondList(RabbitBindingCalls.toJson(request.vhost().bindingsTo(exchange.name(), true)));
     }
 
-    /// With those of the default exchange, which are not kept.
+    /// Includes the implicit bindings of the default exchange, which are not stored.
     private static List<BindingView> sourceBindings(VhostView vhost, String exchange) {
         if (!exchange.isEmpty()) {
             return vhost.bindingsFrom(exchange);

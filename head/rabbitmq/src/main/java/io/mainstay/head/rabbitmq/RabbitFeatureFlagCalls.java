@@ -10,10 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// RabbitMQ's feature flags and deprecated features, as far as there is here what they stand for.
+/// Reports RabbitMQ's feature flags and deprecated features, limited to those that Mainstay
+/// implements.
 final class RabbitFeatureFlagCalls {
 
-    /// Those that change what a client sees, under the names of 3.13.
+    /// The flags that affect clients, with their RabbitMQ 3.13 names.
     private static final List<Flag> FLAGS =
             List.of(
                     new Flag("classic_queue_type_delivery_support", "required"),
@@ -69,7 +70,7 @@ final class RabbitFeatureFlagCalls {
         request.respondList(items);
     }
 
-    /// `all` is every flag there is, as at RabbitMQ.
+    /// The name `all` means every flag, as in RabbitMQ.
     private static void enable(RabbitRequest request) throws ManagementApiException {
         String name = request.pathParam("feature");
         if (!name.equals("all") && FLAGS.stream().noneMatch(flag -> flag.name().equals(name))) {

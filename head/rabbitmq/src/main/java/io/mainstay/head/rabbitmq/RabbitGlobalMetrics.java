@@ -9,13 +9,14 @@ import io.mainstay.messaging.service.MessagingTotals;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/// What RabbitMQ counts for each protocol and type of queue, `rabbitmq_global_…`, and what comes and goes.
+/// Writes RabbitMQ's `rabbitmq_global_…` metrics by protocol and queue type, and the churn counters
+/// for connections, channels and queues.
 final class RabbitGlobalMetrics {
 
     private static final String PREFIX = "rabbitmq_global_messages_";
     private static final String PROTOCOL = RabbitMetricsWriter.labels("protocol", "amqp091");
 
-    /// @param name between the prefix and `_total`
+    /// @param name the part between the prefix and `_total`
     private record PublishMetric(String name, Counter count, String help) {}
 
     private record DeliveryMetric(String name, ToLongFunction<MessageCounts> count, String help) {}
@@ -90,8 +91,8 @@ final class RabbitGlobalMetrics {
 
     private RabbitGlobalMetrics() {}
 
-    /// @param publishers channels that are open and have published
-    /// @param consumers that are there
+    /// @param publishers the number of open channels that have published
+    /// @param consumers the current number of consumers
     static void write(
             RabbitMetricsWriter out,
             TrafficCounters traffic,

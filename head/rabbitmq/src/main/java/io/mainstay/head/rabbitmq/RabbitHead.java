@@ -15,7 +15,8 @@ import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// RabbitMQ's management API below `/api`; `/metrics` with RabbitMQ's names; `/` leads to the console.
+/// Serves RabbitMQ's management API under `/api` and RabbitMQ-compatible metrics under `/metrics`.
+/// `/` redirects to the console.
 public final class RabbitHead implements Head {
 
     private final WebServer server;
@@ -26,12 +27,12 @@ public final class RabbitHead implements Head {
         this.endpoint = endpoint;
     }
 
-    /// Listens; returns when clients are served.
+    /// Starts the listener and returns once it accepts clients.
     ///
-    /// @param totals asked every five seconds by the node, so that rates are there
-    /// @param authenticator who the users are; while there are none, guest is let in from this machine
-    /// @param adminUrl where the console is, asked for each time
-    /// @param vertx event loops of the node; they stay the caller's
+    /// @param totals sampled by the node every five seconds to compute rates
+    /// @param authenticator verifies users; while none exist, guest may log in from localhost
+    /// @param adminUrl supplies the console URL on every use
+    /// @param vertx the node's event loops, which remain owned by the caller
     public static RabbitHead start(
             RabbitHeadConfig config,
             Messaging messaging,
@@ -62,12 +63,12 @@ public final class RabbitHead implements Head {
         return List.of(endpoint);
     }
 
-    /// The port that is listened on.
+    /// The bound port.
     public int port() {
         return server.port();
     }
 
-    /// Takes no more requests. Idempotent; not on an event loop.
+    /// Stops accepting requests. Idempotent; must not be called on an event loop.
     @Override
     public void close() {
         server.close();

@@ -4,21 +4,20 @@ import io.mainstay.head.web.WebServerConfig;
 
 import java.util.function.Supplier;
 
-/// What the head tells of the node, and its bounds.
+/// The limits of the management API listener and the node details that it reports.
 ///
-/// @param web where it listens; `web.head()` is `rabbitmq`
-/// @param loopback whether only this machine can reach the node
-/// @param node the node's name in the form of RabbitMQ's, `rabbit@host`
-/// @param cluster the cluster's name
-/// @param rabbitVersion the version of RabbitMQ that clients are told: they choose by it what they
-///     ask for
-/// @param version Mainstay's own
-/// @param maxMessageBytes of one message that is published here
-/// @param consumerTimeoutMs how long a consumer may keep a delivery unsettled where queue and
-///     policy say nothing; 0: for ever
-/// @param alarm why publishers are held back at this moment, as AMQP's clients are told; empty:
-///     they are not
-/// @param nodeInfo asked anew for each answer; must not block
+/// @param web the listen address; `web.head()` is `rabbitmq`
+/// @param loopback whether the node is reachable from localhost only
+/// @param node the node name in RabbitMQ's format, `rabbit@host`
+/// @param cluster the cluster name
+/// @param rabbitVersion the RabbitMQ version reported to clients, which use it to select requests
+/// @param version the Mainstay version
+/// @param maxMessageBytes the maximum size of a message published through this API
+/// @param consumerTimeoutMs the ack timeout that applies if neither the queue nor a policy sets
+///     one; 0 means none
+/// @param alarm supplies the reason why publishers are blocked, as sent to AMQP clients, or an
+///     empty string if they are not
+/// @param nodeInfo called for every response; must not block
 public record RabbitHeadConfig(
         WebServerConfig web,
         boolean loopback,

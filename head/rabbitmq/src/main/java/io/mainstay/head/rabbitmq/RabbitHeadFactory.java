@@ -22,19 +22,20 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/// RabbitMQ's management API, as a part of the node.
+/// Configures the RabbitMQ management API and starts it with the node.
 public final class RabbitHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT =
             new HeadPort("rabbitmq", 15672, "RabbitMQ's management API");
 
-    /// The version that clients and tools are told, as they choose their ways by it: the last line of RabbitMQ that had every classic feature.
+    /// The version reported to clients and tools, which adapt their behaviour to it. This is the
+    /// last RabbitMQ release series with all classic features.
     private static final String RABBIT_VERSION = "3.13.7";
 
-    /// A real export of definitions is large.
+    /// Real definition exports are large.
     private static final int MANAGEMENT_BODY_BYTES = 32 << 20;
 
-    /// Ports that RabbitMQ has, too, with its names for what is spoken there.
+    /// Maps the ports that RabbitMQ also has to its protocol names.
     private static final Map<String, String> PROTOCOLS =
             Map.of(
                     "amqp", "amqp",
@@ -47,7 +48,7 @@ public final class RabbitHeadFactory implements HeadFactory {
         return List.of(PORT);
     }
 
-    /// For the admin API, whether this port is listened on or not.
+    /// Registers the services that the admin API needs, even if this port is disabled.
     @Override
     public void prepare(HeadContext context) {
         RabbitHeadConfig config = config(context);

@@ -23,7 +23,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// `/api/health/checks/…`: 200 if all is well, 503 if not; and the aliveness test, which sends a message and takes it back.
+/// Handles `/api/health/checks/…`, which respond with 200 if healthy and 503 otherwise, and the
+/// aliveness test, which publishes a message and fetches it.
 final class RabbitHealthCalls {
 
     private static final String CHECKS = "/api/health/checks/";
@@ -154,7 +155,7 @@ final class RabbitHealthCalls {
         respondWithListenerCheck(request, "protocol", "protocols", canonicalProtocol(request.pathParam("protocol")), protocols);
     }
 
-    /// What listeners are called, of the names that RabbitMQ takes for the protocols that are spoken here.
+    /// Maps RabbitMQ's aliases of the supported protocols to listener names.
     private static String canonicalProtocol(String protocol) {
         String lower = protocol.toLowerCase(Locale.ROOT);
         return switch (lower) {
@@ -179,7 +180,7 @@ final class RabbitHealthCalls {
         }
     }
 
-    /// Whether a certificate that clients are shown expires so soon.
+    /// Checks whether the server certificate expires within the given period.
     private static void checkCertificateExpiration(RabbitRequest request) throws ManagementApiException {
         long withinMs = withinMs(request.pathParam("within"), request.pathParam("unit"));
         RabbitNodeInfo info = nodeInfo(request);

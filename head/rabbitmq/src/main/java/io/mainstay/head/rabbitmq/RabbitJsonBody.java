@@ -12,7 +12,8 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 
-/// A JSON object that a client sent. As at RabbitMQ, fields that nobody asks for are ignored, and numbers and truth may stand in quotes.
+/// The JSON object in a request body. As in RabbitMQ, unknown fields are ignored, and numbers and
+/// booleans may be quoted.
 final class RabbitJsonBody {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
@@ -25,7 +26,7 @@ final class RabbitJsonBody {
         this.object = object;
     }
 
-    /// No bytes are an object without fields.
+    /// Parses a request body. An empty body is treated as an empty object.
     static RabbitJsonBody parse(byte[] bytes) throws ManagementApiException {
         JsonNode value;
         try {
@@ -39,7 +40,7 @@ final class RabbitJsonBody {
         throw ManagementApiException.badRequest("not_json: the request body is not a JSON object");
     }
 
-    /// Names of fields that are lists or objects with something in them.
+    /// Returns the names of the fields that are non-empty arrays or objects.
     List<String> nonEmptyContainerNames() {
         return object.properties().stream()
                 .filter(field -> !field.getValue().isEmpty())
@@ -47,7 +48,7 @@ final class RabbitJsonBody {
                 .toList();
     }
 
-    /// `null` if it is absent or null.
+    /// Returns `null` if the field is absent or null.
     @Nullable JsonNode node(String name) {
         JsonNode value = object.get(name);
         return value == null || value.isNull() ? null : value;
@@ -116,7 +117,8 @@ final class RabbitJsonBody {
         return number;
     }
 
-    /// An object as a field table; empty if it is absent. RabbitMQ's own export writes an empty one as a list now and then.
+    /// Converts an object field to a field table, which is empty if the field is absent. RabbitMQ's
+    /// export sometimes writes an empty table as an array.
     FieldTable table(String name) throws ManagementApiException {
         JsonNode value = node(name);
         if (value == null || (value.isArray() && value.isEmpty())) {

@@ -6,7 +6,7 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Answers in JSON, with RabbitMQ's two fields for errors.
+/// Sends JSON responses. Errors use RabbitMQ's `error` and `reason` fields.
 final class RabbitJsonResponses {
 
     private RabbitJsonResponses() {}

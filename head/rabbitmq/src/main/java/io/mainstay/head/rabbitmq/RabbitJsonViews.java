@@ -20,8 +20,8 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// RabbitMQ's JSON for what the topology and the connections show. Figures of queues are in
-/// [RabbitQueueJson].
+/// Builds RabbitMQ's JSON representations of topology objects and connections. See
+/// [RabbitQueueJson] for queues and their stats.
 final class RabbitJsonViews {
 
     private RabbitJsonViews() {}
@@ -75,7 +75,7 @@ final class RabbitJsonViews {
         return fields;
     }
 
-    /// The binding of each queue to the default exchange, which is not kept.
+    /// Returns the queue's implicit binding to the default exchange, which is not stored.
     static BindingView defaultBinding(QueueView queue) {
         return new BindingView(
                 queue.vhost(),
@@ -217,9 +217,9 @@ final class RabbitJsonViews {
         return fields;
     }
 
-    /// A count and, beside it, its rate per second.
+    /// Adds a count and its per-second rate.
     ///
-    /// @param owner whose count it is, for the rate
+    /// @param owner identifies the counted object for rate tracking
     static void putWithRate(
             Map<String, @Nullable Object> fields,
             String name,
@@ -229,7 +229,7 @@ final class RabbitJsonViews {
         putWithRate(fields, name, value, services.rates().rate(owner + " " + name, value));
     }
 
-    /// As above.
+    /// Adds a count and the given per-second rate.
     static void putWithRate(
             Map<String, @Nullable Object> fields, String name, long value, double rate) {
         fields.put(name, value);

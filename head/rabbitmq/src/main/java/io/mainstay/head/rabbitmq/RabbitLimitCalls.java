@@ -16,7 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/vhost-limits` and `/api/user-limits`. A limit below 0 is none, and is kept and shown as at RabbitMQ.
+/// Handles `/api/vhost-limits` and `/api/user-limits`. A negative value means no limit, and is
+/// stored and returned as in RabbitMQ.
 final class RabbitLimitCalls {
 
     private static final int BODY_BYTES = 64 << 10;
@@ -41,7 +42,7 @@ final class RabbitLimitCalls {
                 ManagementRoute.delete(USER_LIMIT, RequiredUserTag.ADMINISTRATOR, RabbitLimitCalls::deleteUserLimit));
     }
 
-    /// As RabbitMQ shows them: word and number.
+    /// Returns the limits in RabbitMQ's format, a map from name to value.
     static Map<String, Long> toJson(VhostView vhost) {
         Map<String, Long> fields = new LinkedHashMap<>();
         vhost.limits().forEach((limit, max) -> fields.put(limit.key(), max));
@@ -102,7 +103,7 @@ final class RabbitLimitCalls {
                                 new TopologyChange.PutVhostLimit(vhost, limit, value(body))));
     }
 
-    /// One that RabbitMQ does not know is not there either.
+    /// Deleting an unknown limit succeeds, because it cannot be set.
     private static void deleteVhostLimit(RabbitRequest request) throws ManagementApiException {
         String vhost = request.pathParam(ManagementRoute.VHOST);
         VhostLimit limit = VhostLimit.of(request.pathParam("name"));
@@ -184,7 +185,8 @@ final class RabbitLimitCalls {
         return limit;
     }
 
-    /// Limits as definitions have them: an object, or a list of pairs, as `rabbitmqctl export_definitions` writes them.
+    /// Parses limits from definitions: an object, or a list of pairs as written by `rabbitmqctl
+    /// export_definitions`.
     static List<TopologyChange> vhostLimitChanges(String vhost, @Nullable JsonNode limits)
             throws ManagementApiException {
         List<TopologyChange> changes = new ArrayList<>();

@@ -12,22 +12,23 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/// The parameters that every list takes: `sort`, `sort_reverse`, `columns`, and with `page` also `page_size`, `name` and `use_regex`. Names of columns
-/// may lead into objects: `message_stats.publish_details.rate`.
+/// Applies the query parameters that every list endpoint accepts: `sort`, `sort_reverse`,
+/// `columns`, and with `page` also `page_size`, `name` and `use_regex`. Column names may be nested
+/// paths, such as `message_stats.publish_details.rate`.
 final class RabbitListQuery {
 
     private static final int MAX_PAGE_SIZE = 500;
     private static final int DEFAULT_PAGE_SIZE = 100;
     private static final int MAX_REGEX_LENGTH = 1000;
 
-    /// Gives the value of a parameter of the query, or `null`.
+    /// Returns the value of a query parameter, or `null`.
     interface QueryParameters {
         @Nullable String get(String name) throws ManagementApiException;
     }
 
     private RabbitListQuery() {}
 
-    /// What is answered: a list, or an object with a page of it.
+    /// Returns the response body: a list, or an object that holds one page of it.
     static Object apply(List<Map<String, @Nullable Object>> all, QueryParameters query) throws ManagementApiException {
         List<Map<String, @Nullable Object>> items = sorted(all, query);
         String page = query.get("page");
@@ -70,7 +71,7 @@ final class RabbitListQuery {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // Refused below, like a number out of range.
+            // Rejected below, like a number out of range.
         }
         throw ManagementApiException.badRequest(
                 "Pagination parameters are invalid: page must be at least 1, and page_size from 1 to "

@@ -6,8 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/nodes/{node}/memory`: what RabbitMQ tells of Erlang's memory, with what the JVM keeps apart. All processes share one heap, so it stands under `other_proc`, and
-/// the kinds of processes have nothing of their own.
+/// Handles `/api/nodes/{node}/memory` by mapping JVM memory areas to RabbitMQ's Erlang memory
+/// breakdown. The JVM has a single heap, so it is reported as `other_proc` and the per-process
+/// categories are 0.
 final class RabbitMemoryCalls {
 
     private static final String MEMORY = "/api/nodes/{node}/memory";
@@ -72,7 +73,7 @@ final class RabbitMemoryCalls {
         request.respond(200, Map.of("memory", absoluteJson(memory(request))));
     }
 
-    /// Also part of a node that is asked for with `memory=true`.
+    /// Also included in a node response that is requested with `memory=true`.
     static Map<String, Object> absoluteJson(ProcessStats.Memory memory) {
         Map<String, Object> parts = breakdown(memory);
         parts.put("strategy", "rss");
@@ -84,7 +85,7 @@ final class RabbitMemoryCalls {
         return parts;
     }
 
-    /// In per cent of what the process has; what is there at all has 1 at least.
+    /// Reports percentages of the process's resident memory. Any non-zero category is at least 1.
     private static void showRelative(RabbitRequest request) throws ManagementApiException {
         ProcessStats.Memory memory = memory(request);
         Map<String, Object> parts = new LinkedHashMap<>();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// Publishing to an exchange and taking from a queue.
+/// Defines the routes that publish to an exchange and get messages from a queue.
 final class RabbitMessageCalls {
 
     private static final int BODY_BYTES = 64 << 10;
@@ -55,7 +55,7 @@ final class RabbitMessageCalls {
                 });
     }
 
-    /// `requeue` is how it was said before RabbitMQ 3.7.
+    /// Also accepts `requeue`, the field used before RabbitMQ 3.7.
     private static GetMessagesCall.AckMode parseAckMode(RabbitJsonBody body) throws ManagementApiException {
         if (body.node("ackmode") == null && body.node("requeue") != null) {
             return body.bool("requeue", true)

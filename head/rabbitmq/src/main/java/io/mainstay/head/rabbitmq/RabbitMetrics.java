@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 
-/// The figures of messaging under the names of RabbitMQ's Prometheus plug-in, so that its
-/// dashboards show them: summed up over queues, or ([RabbitQueueMetrics]) of each. What there is
-/// nothing of here (Erlang's memory, message stores) is absent. Made anew for each scrape.
-/// Thread-safe.
+/// Exposes messaging metrics with the names of RabbitMQ's Prometheus plugin, so that RabbitMQ
+/// dashboards work. They are aggregated over all queues, or reported per queue
+/// ([RabbitQueueMetrics]). Metrics without an equivalent, such as Erlang memory and message stores,
+/// are omitted. Values are computed on each scrape. Thread-safe.
 public final class RabbitMetrics {
 
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -45,9 +45,10 @@ public final class RabbitMetrics {
         return new RabbitMetrics(config, messaging, totals, clock);
     }
 
-    /// The answer to a path below `/metrics`: sums, the figures of each queue in their place, or those that the query names; `null` if there is no such path.
+    /// Renders the response for a `/metrics` path: aggregated metrics, per-queue metrics, or the
+    /// families selected by the query. Returns `null` for an unknown path.
     ///
-    /// @param query parameters that may come more than once, decoded
+    /// @param query the decoded parameters, which may repeat
     @Nullable String render(String path, MultiMap query) {
         RabbitMetricsWriter text = new RabbitMetricsWriter();
         switch (path) {
@@ -117,7 +118,7 @@ public final class RabbitMetrics {
         writeProcess(out, connectionTotals);
     }
 
-    /// Sums over what is connected.
+    /// Totals over all open connections.
     private record ConnectionTotals(
             long connections,
             long channels,
@@ -183,7 +184,7 @@ public final class RabbitMetrics {
                 now.unconfirmed());
     }
 
-    /// What has the same names as the figures of each queue.
+    /// Writes the aggregates that share their names with per-queue metrics.
     private static void writeQueueTotals(RabbitMetricsWriter out, MessagingTotals.Totals now) {
         out.gauge("rabbitmq_queue_consumers", "Consumers on queues", now.consumers());
         out.gauge(

@@ -19,7 +19,8 @@ import io.vertx.core.http.HttpServerRequest;
 
 import java.util.List;
 
-/// `/metrics` and what is below it, where RabbitMQ's scrapers look, port 15692. With users it asks for credentials of one who may read, as every port does.
+/// Serves `/metrics` and its subpaths on RabbitMQ's Prometheus port, 15692. Once users exist, it
+/// requires the credentials of a user with read access, like every other port.
 public final class RabbitMetricsHead implements Head {
 
     private final WebServer server;
@@ -30,10 +31,10 @@ public final class RabbitMetricsHead implements Head {
         this.endpoint = endpoint;
     }
 
-    /// Listens; returns when scrapers are served.
+    /// Starts the listener and returns once it accepts scrapes.
     ///
-    /// @param web where it listens; `web.head()` is `rabbitmq-metrics`
-    /// @param config what the figures say of the node
+    /// @param web the listen address; `web.head()` is `rabbitmq-metrics`
+    /// @param config the node details that the metrics report
     public static RabbitMetricsHead start(
             WebServerConfig web,
             RabbitHeadConfig config,
@@ -91,12 +92,12 @@ public final class RabbitMetricsHead implements Head {
         return List.of(endpoint);
     }
 
-    /// The port that is listened on.
+    /// The bound port.
     public int port() {
         return server.port();
     }
 
-    /// Takes no more requests. Idempotent; not on an event loop.
+    /// Stops accepting requests. Idempotent; must not be called on an event loop.
     @Override
     public void close() {
         server.close();

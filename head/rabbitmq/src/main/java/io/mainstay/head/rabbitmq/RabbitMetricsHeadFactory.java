@@ -12,7 +12,8 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.List;
 
-/// Metrics at RabbitMQ's port, as a part of the node. What they say of it is [RabbitHeadFactory]'s.
+/// Starts the listener on RabbitMQ's metrics port with the node. The reported node details come
+/// from [RabbitHeadFactory].
 public final class RabbitMetricsHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT =

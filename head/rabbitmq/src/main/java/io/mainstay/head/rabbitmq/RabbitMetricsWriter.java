@@ -1,12 +1,12 @@
 package io.mainstay.head.rabbitmq;
 
-/// Prometheus' text format, version 0.0.4. Not thread-safe.
+/// Writes the Prometheus text format, version 0.0.4. Not thread-safe.
 final class RabbitMetricsWriter {
 
     private final StringBuilder text = new StringBuilder();
     private String family = "";
 
-    /// Labels as they stand between the braces, of names and values in turn.
+    /// Formats alternating label names and values, without the enclosing braces.
     static String labels(String... namesAndValues) {
         StringBuilder labels = new StringBuilder();
         for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -29,10 +29,10 @@ final class RabbitMetricsWriter {
         }
     }
 
-    /// Begins a metric; its values follow.
+    /// Starts a metric family. Its samples follow.
     ///
-    /// @param name as it is written: a counter ends with `_total`
-    /// @param help one line
+    /// @param name the full name; a counter ends with `_total`
+    /// @param help a single line
     /// @param type `counter`, `gauge`, `histogram` or `untyped`
     RabbitMetricsWriter family(String type, String name, String help) {
         family = name;
@@ -49,7 +49,7 @@ final class RabbitMetricsWriter {
         return value("", labels, value);
     }
 
-    /// @param suffix behind the name of the metric: of a histogram `_bucket`, `_count` or `_sum`
+    /// @param suffix appended to the metric name: `_bucket`, `_count` or `_sum` for a histogram
     RabbitMetricsWriter value(String suffix, String labels, double value) {
         text.append(family).append(suffix);
         if (!labels.isEmpty()) {
@@ -65,7 +65,7 @@ final class RabbitMetricsWriter {
         return this;
     }
 
-    /// @param value below 0: not known, and left out
+    /// @param value negative if unknown, in which case the gauge is omitted
     void gauge(String name, String help, double value) {
         if (value >= 0) {
             family("gauge", name, help).value(value);

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/// The node as a whole: overview, nodes, names and versions, and what tools ask for before they begin.
+/// Handles node-level endpoints: the overview, nodes, names, versions, and the probes that tools
+/// send on startup.
 final class RabbitNodeCalls {
 
     private static final List<String> EXCHANGE_TYPES =
@@ -46,7 +47,7 @@ final class RabbitNodeCalls {
                 ManagementRoute.get(RabbitMetrics.DETAILED, RequiredUserTag.MONITORING, RabbitNodeCalls::metrics));
     }
 
-    /// At RabbitMQ a page about this API; tools ask whether it is there.
+    /// RabbitMQ serves its API documentation here. Tools check that the path exists.
     private static void home(RabbitRequest request) {
         request.respond(
                 200,
@@ -269,13 +270,13 @@ final class RabbitNodeCalls {
         return fields;
     }
 
-    /// With its rate, which RabbitMQ has of these.
+    /// Adds a value with its rate, as RabbitMQ does for these fields.
     private static void putWithRate(
             Map<String, @Nullable Object> fields, String name, long value, RabbitRequest request) {
         RabbitJsonViews.putWithRate(fields, name, value, "node", request.services());
     }
 
-    /// The path names a node that there is.
+    /// Fails with 404 unless the path names this node.
     static void checkNode(RabbitRequest request) throws ManagementApiException {
         if (!request.pathParam("node").equals(request.services().config().node())) {
             throw ManagementApiException.notFound();

@@ -7,18 +7,18 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// What the management API tells of the node beside messages.
+/// The node state that the management API reports in addition to messaging stats.
 ///
-/// @param startedMs Unix time
-/// @param memoryUsedBytes what is needed of heap and buffers, garbage not among it
-/// @param memoryLimitBytes above it publishers are blocked
-/// @param diskFreeBytes where the data directory lies
-/// @param diskLimitBytes below it publishers are blocked
-/// @param ready whether every raft group has a leader and the journal takes writes
-/// @param listeners every port that is served
-/// @param maxClients connections of AMQP's clients that may be open
-/// @param certificate what clients are shown; `null` without TLS
-/// @param peerAlarms of the other nodes of the cluster
+/// @param startedMs the start time, as Unix time
+/// @param memoryUsedBytes heap and buffer memory in use, excluding garbage
+/// @param memoryLimitBytes the memory usage above which publishers are blocked
+/// @param diskFreeBytes the free space on the data directory's disk
+/// @param diskLimitBytes the free space below which publishers are blocked
+/// @param ready whether every raft group has a leader and the journal accepts writes
+/// @param listeners all served ports
+/// @param maxClients the maximum number of AMQP connections
+/// @param certificate the server certificate, or `null` without TLS
+/// @param peerAlarms the alarms of the other cluster nodes
 public record RabbitNodeInfo(
         long startedMs,
         long memoryUsedBytes,
@@ -38,8 +38,8 @@ public record RabbitNodeInfo(
         listeners = List.copyOf(listeners);
     }
 
-    /// @param file where it lies
-    /// @param expiresMs when it expires, Unix time
+    /// @param file the path of the certificate file
+    /// @param expiresMs the expiry time, as Unix time
     public record Certificate(String file, long expiresMs) {}
 
     /// @param protocol as RabbitMQ names it: `amqp`, `amqp/ssl`, `http`, `http/prometheus`

@@ -7,8 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/parameters` and `/api/global-parameters`: what plug-ins of RabbitMQ keep there. There are no plug-ins here, so lists are empty but for operator
-/// policies, limits of virtual hosts and the cluster's name, which stand there too, and nothing can be put.
+/// Handles `/api/parameters` and `/api/global-parameters`, where RabbitMQ plugins store their
+/// settings. Mainstay has no plugins, so the lists contain only operator policies, virtual host
+/// limits and the cluster name, and are read-only.
 final class RabbitParameterCalls {
 
     static final String OPERATOR_POLICY = "operator_policy";
@@ -37,7 +38,7 @@ final class RabbitParameterCalls {
                 ManagementRoute.delete(oneGlobal, RequiredUserTag.ADMINISTRATOR, RabbitParameterCalls::notFound));
     }
 
-    /// Operator policies and limits of virtual hosts as parameters.
+    /// Returns operator policies and virtual host limits as parameters.
     private static List<Map<String, @Nullable Object>> parameters(RabbitRequest request)
             throws ManagementApiException {
         String component = request.pathParams().get("component");

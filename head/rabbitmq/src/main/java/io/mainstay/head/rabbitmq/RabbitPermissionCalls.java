@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// `/api/permissions` and `/api/topic-permissions`, by user and by virtual host too.
+/// Handles `/api/permissions` and `/api/topic-permissions`, including the lists per user and per
+/// virtual host.
 final class RabbitPermissionCalls {
 
     private static final int BODY_BYTES = 64 << 10;
@@ -62,7 +63,7 @@ final class RabbitPermissionCalls {
                 allPermissions(request.services()).stream().filter(filter).map(RabbitJsonViews::permission).toList());
     }
 
-    /// While there are no users, guest's are shown, who may enter then.
+    /// While no users exist, includes the permission of the implicit guest user.
     static List<PermissionView> allPermissions(ManagementServices services) {
         TopologyView view = services.view();
         List<PermissionView> all = new ArrayList<>(view.permissions());
@@ -109,7 +110,7 @@ final class RabbitPermissionCalls {
                 });
     }
 
-    /// A node without users knows the guest who calls.
+    /// On a node without users, the calling guest counts as an existing user.
     private static void requireUserAndVhost(RabbitRequest request, String user, String vhost)
             throws ManagementApiException {
         boolean userExists =

@@ -2,8 +2,8 @@ package io.mainstay.head.rabbitmq;
 
 import java.util.List;
 
-/// Lists of what RabbitMQ's plug-ins for shovels and federation do. They run at a RabbitMQ and never here, so there is nothing in them: tools that ask for
-/// everything go on.
+/// Serves empty lists for RabbitMQ's shovel and federation plugins, which Mainstay does not run.
+/// This lets tools that query every endpoint continue.
 final class RabbitPluginCalls {
 
     private RabbitPluginCalls() {}

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/policies` (tag `policymaker`) and `/api/operator-policies` (administrators).
+/// Handles `/api/policies` (tag `policymaker`) and `/api/operator-policies` (administrators).
 final class RabbitPolicyCalls {
 
     private static final int BODY_BYTES = 64 << 10;

@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// `/api/queues`.
+/// Handles `/api/queues`.
 final class RabbitQueueCalls {
 
-    /// Names that are given by the server.
+    /// Prefix of server-generated names.
     private static final String RESERVED_PREFIX = "amq.";
 
     private static final int BODY_BYTES = 1 << 20;
@@ -32,7 +32,8 @@ final class RabbitQueueCalls {
     static List<ManagementRoute> routes() {
         return List.of(
                 ManagementRoute.get(QUEUES, RequiredUserTag.MANAGEMENT, RabbitQueueCalls::list),
-                // Of RabbitMQ 3.13; before the route of a virtual host, as there.
+                // Added in RabbitMQ 3.13. It takes precedence over the virtual host route, as in
+                // RabbitMQ.
                 ManagementRoute.get(QUEUES + "/detailed", RequiredUserTag.MANAGEMENT, RabbitQueueCalls::list),
                 ManagementRoute.get(VHOST_PATH, RequiredUserTag.MANAGEMENT, RabbitQueueCalls::list),
                 ManagementRoute.get(QUEUE, RequiredUserTag.MANAGEMENT, RabbitQueueCalls::show),
@@ -53,7 +54,7 @@ final class RabbitQueueCalls {
         request.respondList(items);
     }
 
-    /// The queue that the path names.
+    /// Returns the queue named in the path.
     static QueueView requireQueue(RabbitRequest request) throws ManagementApiException {
         QueueView queue = request.vhost().queue(request.pathParam("queue"));
         if (queue == null) {
@@ -126,7 +127,7 @@ final class RabbitQueueCalls {
                 .openSession(request.loop(), "management API request by " + request.caller().name());
     }
 
-    /// A queue of one connection is nobody else's business.
+    /// Rejects an exclusive queue, which only its owning connection may use.
     static QueueView requireNotExclusive(QueueView queue) throws ManagementApiException {
         if (queue.isExclusive()) {
             throw ManagementApiException.badRequest(
@@ -148,7 +149,8 @@ final class RabbitQueueCalls {
                 });
     }
 
-    /// `sync` and `cancel_sync` are of mirrored queues, which RabbitMQ itself has no more; the others are not known there either.
+    /// Accepts `sync` and `cancel_sync` as no-ops. They apply to mirrored queues, which RabbitMQ
+    /// has removed. RabbitMQ has no other actions.
     private static void runAction(RabbitRequest request) throws ManagementApiException {
         requireQueue(request);
         request.readBody(

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/// RabbitMQ's JSON for a queue.
+/// Builds RabbitMQ's JSON representation of a queue.
 final class RabbitQueueJson {
 
     private RabbitQueueJson() {}
@@ -59,12 +59,13 @@ final class RabbitQueueJson {
         return nodes.stream().map(RabbitQueueJson::rabbitNodeName).toList();
     }
 
-    /// As RabbitMQ names its nodes.
+    /// Formats a node name as RabbitMQ does.
     static String rabbitNodeName(String node) {
         return "rabbit@" + node;
     }
 
-    /// What a queue that is down has is not known, and left out as at RabbitMQ.
+    /// Adds the queue's stats. They are unknown for a queue that is down, and are then omitted, as
+    /// in RabbitMQ.
     private static void putStats(
             Map<String, @Nullable Object> fields, QueueView queue, ManagementServices services) {
         QueueStats stats = services.messaging().stats(queue);
@@ -94,7 +95,7 @@ final class RabbitQueueJson {
         rates.put(fields, "messages_unacknowledged", QueueStats::unacked);
     }
 
-    /// Puts figures of a queue, each with its rate.
+    /// Adds queue stats, each with its rate.
     private record RateWriter(QueueView queue, QueueStats stats, MessagingTotals totals) {
         void put(
                 Map<String, @Nullable Object> fields,
@@ -114,7 +115,8 @@ final class RabbitQueueJson {
         return name.isEmpty() ? null : name;
     }
 
-    /// Of the policy and the operator policy that are in effect; where both say something, the operator's bound is shown.
+    /// Merges the effective policy and operator policy. If both set a key, the operator policy's
+    /// limit applies.
     private static Map<String, @Nullable Object> effectivePolicy(QueueView queue, VhostView vhost) {
         Map<String, @Nullable Object> merged = new LinkedHashMap<>();
         for (boolean operator : new boolean[] {false, true}) {

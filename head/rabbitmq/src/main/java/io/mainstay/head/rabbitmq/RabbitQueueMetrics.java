@@ -11,15 +11,17 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/// The figures of each queue, labelled with virtual host and name, as RabbitMQ's Prometheus plug-in names them. Queues of one connection are among them.
+/// Writes per-queue metrics with the names of RabbitMQ's Prometheus plugin, labelled with virtual
+/// host and queue name. Exclusive queues are included.
 final class RabbitQueueMetrics {
 
-    /// Queues in one answer, some 1 KB of text each; how many are left out has a figure of its own.
+    /// Maximum number of queues per response, at about 1 KB each. A separate gauge reports the
+    /// number of omitted queues.
     private static final int MAX_QUEUES = 10_000;
 
-    /// A figure, and the families of `/metrics/detailed` that it is in.
+    /// A metric and the `/metrics/detailed` families that include it.
     ///
-    /// @param name without the prefix
+    /// @param name the name without the prefix
     private record Metric(
             String name,
             String help,
@@ -29,7 +31,7 @@ final class RabbitQueueMetrics {
 
     private static final Set<String> COARSE = Set.of("queue_coarse_metrics");
 
-    /// RabbitMQ has these for each channel and queue.
+    /// RabbitMQ reports these per channel and queue.
     private static final Set<String> DELIVERIES =
             Set.of("queue_delivery_metrics", "channel_queue_metrics");
 
@@ -114,14 +116,15 @@ final class RabbitQueueMetrics {
         this.messaging = messaging;
     }
 
-    /// All figures of all queues.
+    /// Writes all metrics of all queues.
     void writePerObject(RabbitMetricsWriter out) {
         write(out, "rabbitmq_", METRICS, vhost -> true);
     }
 
-    /// Figures of `families` only; what is no family of queues adds nothing, as at RabbitMQ.
+    /// Writes only the metrics in `families`. Names that are not queue families are ignored, as in
+    /// RabbitMQ.
     ///
-    /// @param vhosts of these only; empty: of all
+    /// @param vhosts the virtual hosts to include, or empty for all
     void writeDetailed(RabbitMetricsWriter out, Set<String> families, Set<String> vhosts) {
         List<Metric> selected =
                 METRICS.stream()

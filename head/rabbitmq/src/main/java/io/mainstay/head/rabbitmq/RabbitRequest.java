@@ -18,13 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/// A call that was found and is allowed. On the connection's event loop only.
+/// A management API request that has been routed and authorized. Confined to the connection's event
+/// loop.
 ///
-/// @param pathParams what stands in the path where the route has names in braces, decoded
+/// @param pathParams the decoded values of the route's `{name}` segments
 record RabbitRequest(
         HttpServerRequest http, ManagementUser caller, ManagementServices services, Map<String, String> pathParams) {
 
-    /// Something that may end in a refusal.
+    /// A processing step that may reject the request.
     interface Step<T> {
         void accept(T value) throws ManagementApiException;
     }
@@ -41,7 +42,7 @@ record RabbitRequest(
         return services.view();
     }
 
-    /// The virtual host that the path names.
+    /// Returns the virtual host named in the path.
     VhostView vhost() throws ManagementApiException {
         return vhost(pathParam(ManagementRoute.VHOST));
     }
@@ -54,18 +55,18 @@ record RabbitRequest(
         return vhost;
     }
 
-    /// Those that the caller sees.
+    /// Returns the virtual hosts that the caller may see.
     List<VhostView> visibleVhosts() {
         TopologyView view = view();
         return view.vhosts().stream().filter(vhost -> caller.canViewVhost(view, vhost.name())).toList();
     }
 
-    /// All of them, or the one that the path names.
+    /// Returns the virtual host named in the path, or all visible ones if the path names none.
     List<VhostView> requestedVhosts() throws ManagementApiException {
         return pathParams.containsKey(ManagementRoute.VHOST) ? List.of(vhost()) : visibleVhosts();
     }
 
-    /// A parameter of the query, decoded; `null` if it is absent.
+    /// Returns a decoded query parameter, or `null` if it is absent.
     @Nullable String query(String name) throws ManagementApiException {
         try {
             return http.getParam(name);
@@ -86,12 +87,12 @@ record RabbitRequest(
         RabbitJsonResponses.send(http, status, value);
     }
 
-    /// A list, with the parameters that lists take.
+    /// Responds with a list, after applying the standard list parameters.
     void respondList(List<Map<String, @Nullable Object>> items) throws ManagementApiException {
         respond(200, RabbitListQuery.apply(items, this::query));
     }
 
-    /// One item, of which `columns` may take a part.
+    /// Responds with one item, filtered by the `columns` parameter.
     void respondItem(Map<String, @Nullable Object> item) throws ManagementApiException {
         respond(200, RabbitListQuery.selectColumns(List.of(item), this::query).getFirst());
     }
@@ -113,13 +114,14 @@ record RabbitRequest(
         RequestBodyReader.read(http, maxBytes, bytes -> run(() -> then.accept(RabbitJsonBody.parse(bytes))));
     }
 
-    /// Where sessions of this request live.
+    /// Returns the executor for this request's queue sessions.
     Executor loop() {
         Context loop = Vertx.currentContext();
         return task -> loop.runOnContext(ignored -> task.run());
     }
 
-    /// A consumer that any thread may call; what it is given is handled on this request's event loop.
+    /// Returns a consumer that any thread may call. It handles the value on this request's event
+    /// loop.
     <T> Consumer<T> onLoop(Step<T> then) {
         Executor loop = loop();
         return value -> loop.execute(() -> run(() -> then.accept(value)));
@@ -139,12 +141,12 @@ record RabbitRequest(
         }
     }
 
-    /// Runs what does not throw but for refusals, for callbacks of sessions.
+    /// Wraps a step as a session callback that turns exceptions into error responses.
     <T> Consumer<T> guarded(Step<T> then) {
         return value -> run(() -> then.accept(value));
     }
 
-    /// Changes the topology; `then` runs if it is done, and a refusal is answered.
+    /// Applies a topology change. Runs `then` on success, and responds with an error otherwise.
     void changeTopology(TopologyChange change, Step<TopologyOutcome.Done> then) {
         await(
                 services.messaging().topology().change(change),

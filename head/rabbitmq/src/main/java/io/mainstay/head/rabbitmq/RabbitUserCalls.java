@@ -22,7 +22,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/// `/api/users` and `/api/whoami`. Users are the node's users: whom one makes here may enter elsewhere as far as the role goes that the tags amount to.
+/// Handles `/api/users` and `/api/whoami`. These are the node's own users: a user created here can
+/// also use other ports, with the role that its tags map to.
 final class RabbitUserCalls {
 
     private static final int BODY_BYTES = 64 << 10;
@@ -56,7 +57,7 @@ final class RabbitUserCalls {
         request.respond(200, fields);
     }
 
-    /// `request`, if the user that its path names is there.
+    /// Returns `request` if the user named in its path exists, and fails with 404 otherwise.
     static RabbitRequest requireUser(RabbitRequest request) throws ManagementApiException {
         toJson(request.services(), request.pathParam("user"));
         return request;
@@ -76,7 +77,7 @@ final class RabbitUserCalls {
         throw ManagementApiException.notFound();
     }
 
-    /// While there are none, guest is shown who may enter then.
+    /// While no users exist, lists the implicit guest user.
     private static List<Map<String, @Nullable Object>> allUsers(ManagementServices services) {
         AccessControl access = services.access();
         return access.isAuthRequired()
@@ -105,8 +106,8 @@ final class RabbitUserCalls {
         fields.put("password_hash", mainstayHash ? "" : hashed.hash());
         fields.put("hashing_algorithm", mainstayHash ? HashAlgorithm.SHA_256.externalName() : hashed.algorithm());
         if (mainstayHash) {
-            // RabbitMQ refuses a file with a hash that it cannot read, and ignores what it does not
-            // know.
+            // Use a separate field. RabbitMQ rejects a file with an unreadable hash, but ignores
+            // unknown fields.
             fields.put(RabbitUserJson.MAINSTAY_HASH_FIELD, hashed.hash());
         }
         fields.put("tags", tags);
@@ -155,9 +156,9 @@ final class RabbitUserCalls {
                 });
     }
 
-    /// Makes or changes a user; see [GuestUserBootstrap].
+    /// Creates or updates a user; see [GuestUserBootstrap].
     ///
-    /// @param limits of that user, put when it is there
+    /// @param limits the user's limits, applied once the user exists
     static CompletableFuture<AccessOutcome> put(
             ManagementServices services,
             String name,
@@ -172,7 +173,8 @@ final class RabbitUserCalls {
                                         : CompletableFuture.completedFuture(outcome));
     }
 
-    /// Whether there is nothing to change: a change signs the user out of browsers, also who loads a file that the same node wrote.
+    /// Whether the update would change nothing. An update ends the user's browser sessions, which
+    /// must not happen when the node's own export is imported again.
     private static boolean isUnchanged(AccessControl access, String name, List<String> tags, UserSecret secret) {
         return access.user(name)
                 .filter(

@@ -10,19 +10,19 @@ import tools.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A user as RabbitMQ's JSON has it.
+/// Parses a user from RabbitMQ's JSON format.
 final class RabbitUserJson {
 
-    /// Field with a hash that this node made.
+    /// The field for a password hash computed by Mainstay.
     static final String MAINSTAY_HASH_FIELD = "mainstay_password_hash";
 
     private RabbitUserJson() {}
 
-    /// A list (since 3.9), or text with commas between.
+    /// Accepts a list (since RabbitMQ 3.9) or a comma-separated string.
     static List<String> parseTags(RabbitJsonBody body) throws ManagementApiException {
         JsonNode value = body.node("tags");
         if (value == null) {
-            // Versions up to 2.3 said it so.
+            // The format of RabbitMQ 2.3 and earlier.
             if (body.node("administrator") != null) {
                 return body.bool("administrator", false) ? List.of("administrator") : List.of();
             }
@@ -53,7 +53,8 @@ final class RabbitUserJson {
         }
     }
 
-    /// A password, or a hash; with neither, and with an empty hash, no password is right.
+    /// Parses the password or its hash. If both are missing or empty, no password is accepted for
+    /// the user.
     static UserSecret parseSecret(RabbitJsonBody body) throws ManagementApiException {
         String password = body.string("password");
         if (password != null && !password.isEmpty()) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 
-/// `/api/vhosts`.
+/// Handles `/api/vhosts`.
 final class RabbitVhostCalls {
 
     private static final int BODY_BYTES = 64 << 10;
@@ -55,7 +55,7 @@ final class RabbitVhostCalls {
         request.respondItem(toJson(request, request.vhost()));
     }
 
-    /// Whoever makes a virtual host may everything in it, as at RabbitMQ.
+    /// The user that creates a virtual host gets full permissions in it, as in RabbitMQ.
     private static void put(RabbitRequest request) throws ManagementApiException {
         String name = request.pathParam("name");
         request.readBody(
@@ -115,7 +115,7 @@ final class RabbitVhostCalls {
                 });
     }
 
-    /// A virtual host runs as long as the node does.
+    /// A no-op, because a virtual host runs as long as the node does.
     private static void start(RabbitRequest request) throws ManagementApiException {
         if (!request.pathParam("node").equals(request.services().config().node())) {
             throw ManagementApiException.notFound();

@@ -13,21 +13,22 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// What a virtual host says of itself, as RabbitMQ's clients and definitions write it: beside its name, in `metadata`, or both.
+/// Converts virtual host attributes to and from RabbitMQ's JSON. Clients and definitions put them
+/// at the top level, in `metadata`, or both.
 final class RabbitVhostJson {
 
-    /// What RabbitMQ writes where there is no such word.
+    /// RabbitMQ's placeholder for an unset value.
     static final String UNDEFINED = "undefined";
 
     static final String QUEUE_TYPE = "default_queue_type";
 
-    /// RabbitMQ 3.11 called it so.
+    /// The field name in RabbitMQ 3.11.
     private static final String OLD_QUEUE_TYPE = "defaultqueuetype";
 
     private RabbitVhostJson() {}
 
-    /// With what the body says; the rest stays as it was. The default type is told by
-    /// [#queueTypeName].
+    /// Applies the attributes in the body and leaves the rest unchanged. The default queue type is
+    /// read separately by [#queueTypeName].
     static VhostProfile parseProfile(RabbitJsonBody body, VhostProfile before) throws ManagementApiException {
         RabbitJsonBody metadata = metadata(body);
         String description = body.string("description");
@@ -45,13 +46,13 @@ final class RabbitVhostJson {
         return body.node("metadata") instanceof ObjectNode object ? new RabbitJsonBody(object) : RabbitJsonBody.EMPTY;
     }
 
-    /// Whether RabbitMQ refuses to delete it, which it does since 4.0 where somebody asked for that.
+    /// Whether deletion protection is requested. RabbitMQ supports it since 4.0.
     static boolean isProtected(RabbitJsonBody body) throws ManagementApiException {
         String name = "protected_from_deletion";
         return body.bool(name, metadata(body).bool(name, false));
     }
 
-    /// `null`: nothing is said of them.
+    /// Returns `null` if the body has no tags field.
     private static @Nullable List<String> parseTags(RabbitJsonBody body) throws ManagementApiException {
         JsonNode value = body.node("tags");
         if (value == null) {
@@ -61,8 +62,8 @@ final class RabbitVhostJson {
         return none ? List.of() : RabbitUserJson.parseTags(body);
     }
 
-    /// The word for the default type of queues: `null` if nothing is said of it, [#UNDEFINED] if
-    /// there is to be none.
+    /// Returns the name of the default queue type: `null` if it is not specified, [#UNDEFINED] if
+    /// it is to be unset.
     static @Nullable String queueTypeName(RabbitJsonBody body) throws ManagementApiException {
         for (RabbitJsonBody from : List.of(body, metadata(body))) {
             for (String name : List.of(QUEUE_TYPE, OLD_QUEUE_TYPE)) {
@@ -75,7 +76,7 @@ final class RabbitVhostJson {
         return null;
     }
 
-    /// `null` if no queue is of that type. RabbitMQ knows a second word for each.
+    /// Returns `null` for an unknown type. RabbitMQ accepts two names for each type.
     static QueueView.@Nullable Type parseQueueType(String typeName) {
         return switch (typeName) {
             case "classic", "rabbit_classic_queue" -> QueueView.Type.CLASSIC;
@@ -89,7 +90,7 @@ final class RabbitVhostJson {
         return profile.withDefaultQueueType(type);
     }
 
-    /// The same for who reads, without the name.
+    /// Returns the attributes for a response, without the name.
     static Map<String, @Nullable Object> toJson(VhostProfile profile) {
         Map<String, @Nullable Object> metadata = new LinkedHashMap<>();
         metadata.put("description", profile.description());

@@ -1,11 +1,12 @@
 package io.mainstay.head.rabbitmq;
 
-/// Text that lets itself be looked at so often only: a regular expression of a stranger may look for ever, and an event loop waits for it.
+/// A character sequence with a limited number of reads. Without the limit, a regular expression
+/// from an untrusted client could backtrack indefinitely and block the event loop.
 ///
-/// @param budget shared by all texts of one request
+/// @param budget shared by all strings of one request
 record ReadLimitedCharSequence(CharSequence text, Budget budget) implements CharSequence {
 
-    /// Characters that one request may look at: some 50 ms.
+    /// Maximum number of character reads per request, about 50 ms of work.
     private static final int MAX_READS = 5_000_000;
 
     static final class Budget {

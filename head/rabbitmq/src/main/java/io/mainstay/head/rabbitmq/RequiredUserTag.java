@@ -1,8 +1,8 @@
 package io.mainstay.head.rabbitmq;
 
-/// What a call needs of its caller's tags; what it needs in a virtual host comes beside that.
+/// The user tag that a route requires. Virtual host permissions are checked separately.
 enum RequiredUserTag {
-    /// Nothing: who may enter at all.
+    /// Any authenticated user.
     NONE(""),
     MANAGEMENT("Not management user"),
     MONITORING("Not monitor user"),
@@ -25,7 +25,8 @@ enum RequiredUserTag {
         };
     }
 
-    /// RabbitMQ's sentence; whoever may not enter at all is told that.
+    /// Returns RabbitMQ's error message. A user without any management access gets the message for
+    /// that.
     String denialMessage(ManagementUser caller) {
         return caller.hasManagementAccess() ? denialMessage : MANAGEMENT.denialMessage;
     }

@@ -1,6 +1,6 @@
-/// RabbitMQ's management API over HTTP, and its metrics: what `rabbitmqadmin`, Hop, Terraform and
-/// dashboards speak. Start at [RabbitHead]; the routes are in the classes that end with `Calls`,
-/// the JSON of RabbitMQ in [RabbitJsonViews].
+/// Implements RabbitMQ's HTTP management API and Prometheus metrics, as used by `rabbitmqadmin`,
+/// Hop, Terraform and dashboards. Start with [RabbitHead]. The routes are in the `...Calls`
+/// classes, and RabbitMQ's JSON formats are in [RabbitJsonViews].
 @NullMarked
 package io.mainstay.head.rabbitmq;
 

@@ -16,7 +16,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.nio.file.Path;
 
-/// `definitions-3.10.json` was written by RabbitMQ 3.10.8, `definitions-4.2.json` by `rabbitmqctl export_definitions` of 4.2.5.
+/// `definitions-3.10.json` was written by RabbitMQ 3.10.8, `definitions-4.2.json` by `rabbitmqctl
+/// export_definitions` of 4.2.5.
 class DefinitionsTest {
 
     @TempDir Path directory;
@@ -60,7 +61,7 @@ class DefinitionsTest {
                 .isEqualTo("^shop");
         assertThat(node.get("/api/topic-permissions/orders/shop").json().size()).isEqualTo(1);
 
-        // What is in the virtual host.
+        // The contents of the virtual host.
         Response orders = node.get("/api/queues/orders/orders");
         assertThat(orders.json().path("type").stringValue()).isEqualTo("quorum");
         assertThat(orders.json().path("operator_policy").stringValue()).isEqualTo("roof");
@@ -83,7 +84,7 @@ class DefinitionsTest {
                 .isEqualTo(1);
         assertThat(node.get("/api/parameters/operator_policy/orders").json().size()).isEqualTo(1);
 
-        // Once more: everything is there.
+        // A second import finds that everything exists.
         assertThat(
                         node.post(
                                         "/api/definitions",
@@ -100,7 +101,7 @@ class DefinitionsTest {
         assertThat(loaded.status()).as(loaded.http().body()).isEqualTo(200);
         assertThat(loaded.json().path("left_out").toString())
                 .isEqualTo("[\"virtual host safe is not protected from deletion: the feature is not supported\"]");
-        // Passwords of all three hashes.
+        // Passwords with all three hash algorithms.
         for (String user : new String[] {"u256", "u512", "umd5"}) {
             assertThat(node.call(user + ":pw", "GET", "/api/whoami", null).status())
                     .as(user)
@@ -128,7 +129,7 @@ class DefinitionsTest {
         }
     }
 
-    /// Without an order of keys.
+    /// Normalizes the key order.
     private static String sorted(JsonNode node) {
         return node.isObject()
                 ? node.propertyStream()
@@ -142,7 +143,7 @@ class DefinitionsTest {
     @Test
     void exportRoundTripsThroughAnotherNode() throws Exception {
         node.post("/api/definitions", RabbitFixture.resource("definitions-3.10.json"));
-        // A password that is kept in our own form by now.
+        // Logging in converts the password to Mainstay's own hash format.
         node.call("mon:mon", "GET", "/api/whoami", null);
         Response exported = node.get("/api/definitions");
         assertThat(exported.status()).isEqualTo(200);
@@ -224,7 +225,7 @@ class DefinitionsTest {
         assertThat(node.get("/api/exchanges/%2F/later").status()).isEqualTo(200);
     }
 
-    /// RabbitMQ writes the type beside the name, in `metadata`, or both, by its version.
+    /// Depending on its version, RabbitMQ writes the type at the top level, in `metadata`, or both.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -251,7 +252,7 @@ class DefinitionsTest {
                     .isLessThan(300);
         }
         assertThat(typeOf("shop/new")).isEqualTo("quorum");
-        // Which cannot be one.
+        // An auto-delete queue cannot have the default type.
         node.put("/api/queues/shop/short", "{\"durable\":true,\"auto_delete\":true}");
         assertThat(typeOf("shop/short")).isEqualTo("classic");
         JsonNode vhost = node.get("/api/vhosts/shop").json();
@@ -259,7 +260,7 @@ class DefinitionsTest {
         assertThat(vhost.path("tags").toString()).isEqualTo("[\"eu\"]");
         assertThat(vhost.path("metadata").path("description").stringValue())
                 .isEqualTo("of the shop");
-        // Once more, and from our own export.
+        // Import again, then import the node's own export.
         assertThat(node.post("/api/definitions", file).status()).isEqualTo(204);
         String exported = node.get("/api/definitions").http().body();
         try (RabbitFixture other = new RabbitFixture(otherDirectory)) {
@@ -309,7 +310,8 @@ class DefinitionsTest {
                 .doesNotContain("topologies");
     }
 
-    /// `undefined` is RabbitMQ's word; a file that is read again says what it is.
+    /// The API shows RabbitMQ's placeholder `undefined`. An export keeps the real value, because it
+    /// is imported again.
     @Test
     void voidArgumentIsRenderedAsInRabbitMq() throws Exception {
         node.put("/api/queues/%2F/q", "{}");

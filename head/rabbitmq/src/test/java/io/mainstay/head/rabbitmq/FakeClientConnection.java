@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// A connection as a head would show it, with a channel and a consumer.
+/// A connection as a listener would report it, with one channel and one consumer.
 final class FakeClientConnection implements ClientConnection {
 
     private final String user;

@@ -29,7 +29,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// RabbitMQ's own client of the management API, unchanged.
+/// Tests the management API with Hop, RabbitMQ's own client, unmodified.
 class HopTest {
 
     @TempDir Path directory;

@@ -13,7 +13,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Answers have the keys and types that tools for monitoring read at RabbitMQ, as `monitoring-shapes.txt` records them.
+/// Checks that responses have the keys and types that monitoring tools read from RabbitMQ, as
+/// recorded in `monitoring-shapes.txt`.
 class MonitoringJsonFormatTest {
 
     @TempDir Path directory;
@@ -107,7 +108,7 @@ class MonitoringJsonFormatTest {
                                 : value.isArray() ? "array" : value.isNull() ? "null" : "object";
     }
 
-    /// Figures are a moment late.
+    /// Waits for the stats, which lag slightly.
     private JsonNode queueAfter(int published) throws Exception {
         long deadline = System.nanoTime() + 60_000_000_000L;
         while (true) {

@@ -43,7 +43,7 @@ class RabbitBindingCallsTest {
         assertThat(node.get(between).json().toString()).isEqualTo("[]");
     }
 
-    /// Spring Cloud Stream's cleaner and Hop do it so.
+    /// Spring Cloud Stream's cleaner and Hop escape the key only once.
     @Test
     void keyEscapedOnlyOnceIsFound() throws Exception {
         node.post("/api/bindings/%2F/e/e1/q/q1", "{\"routing_key\":\"#\"}");

@@ -46,7 +46,8 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// The management API over real users, topology and queues on a real disk, on free ports of loopback.
+/// Runs the management API on free loopback ports, with real users, topology and queues on a real
+/// disk.
 final class RabbitFixture implements AutoCloseable {
 
     static final String GUEST = "guest:guest";
@@ -59,7 +60,7 @@ final class RabbitFixture implements AutoCloseable {
     final MessagingService messaging;
     volatile boolean diskAlarm;
 
-    /// Why publishers are held back.
+    /// The reason why publishers are blocked.
     volatile String alarm = "";
 
     private final Vertx vertx = HttpEventLoops.start(1);
@@ -69,7 +70,7 @@ final class RabbitFixture implements AutoCloseable {
     private final RabbitHead head;
     private final RabbitMetricsHead metricsHead;
 
-    /// @param json of the body; missing if it is none
+    /// @param json the parsed body; a missing node if the body is not JSON
     record Response(HttpResponse<String> http, JsonNode json) {
         int status() {
             return http.statusCode();
@@ -154,7 +155,7 @@ final class RabbitFixture implements AutoCloseable {
                         vertx);
     }
 
-    /// The raft groups of all queues are out of service from now on.
+    /// Makes the raft groups of all queues unavailable.
     void takeQueuesDown() throws InterruptedException {
         List<RaftGroup> holders = new ArrayList<>(groups.hosted(GroupKind.QUEUES));
         holders.addAll(groups.hosted(GroupKind.SCRATCH));
@@ -172,7 +173,7 @@ final class RabbitFixture implements AutoCloseable {
         }
     }
 
-    /// Far away, if a test does not say otherwise.
+    /// Far in the future, unless a test overrides it.
     volatile long certificateExpiresMs = Long.MAX_VALUE;
 
     private RabbitNodeInfo nodeInfo() {
@@ -214,7 +215,7 @@ final class RabbitFixture implements AutoCloseable {
         return "http://127.0.0.1:" + metricsHead.port() + "/metrics";
     }
 
-    /// As guest.
+    /// Sends the request as guest.
     Response get(String path) throws Exception {
         return call(GUEST, "GET", path, null);
     }
@@ -231,8 +232,8 @@ final class RabbitFixture implements AutoCloseable {
         return call(GUEST, "DELETE", path, null);
     }
 
-    /// @param credentials name and password with a colon between, `null`: none
-    /// @param path from `/api` on, or a whole URL
+    /// @param credentials `name:password`, or `null` for none
+    /// @param path a path that starts with `/api`, or a full URL
     Response call(@Nullable String credentials, String method, String path, @Nullable String body)
             throws Exception {
         return call(credentials, method, path, body, Map.of());

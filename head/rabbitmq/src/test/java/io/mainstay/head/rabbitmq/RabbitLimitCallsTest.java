@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 
-/// Limits of virtual hosts and users: statuses and answers are those of RabbitMQ 3.10.8.
+/// Tests virtual host and user limits. Status codes and responses match RabbitMQ 3.10.8.
 class RabbitLimitCallsTest {
 
     @TempDir Path directory;
@@ -118,7 +118,7 @@ class RabbitLimitCallsTest {
         assertThat(node.post("/api/definitions", exported.http().body()).status()).isEqualTo(204);
         assertThat(getBody("/api/vhost-limits/x")).contains("{\"max-queues\":5}");
         assertThat(getBody("/api/user-limits/u")).contains("{\"max-channels\":7}");
-        // As RabbitMQ 3.12 and later write a virtual host.
+        // The virtual host format of RabbitMQ 3.12 and later.
         Response later =
                 node.post(
                         "/api/definitions",

@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 
-/// Statuses and sentences as RabbitMQ 3.10 gives them.
+/// Checks that status codes and error messages match RabbitMQ 3.10.
 class RabbitQueueCallsTest {
 
     @TempDir Path directory;

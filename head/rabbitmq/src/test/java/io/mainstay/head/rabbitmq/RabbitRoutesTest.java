@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Every route stands in the page about this protocol, and the page names no others.
+/// Checks that the protocol's documentation page lists every route, and no others.
 class RabbitRoutesTest {
 
     private static final Path PAGE = Path.of("../../docs/protocols/rabbitmq-management.md");

@@ -142,8 +142,8 @@ final class BranchRegistrar {
                 });
     }
 
-    /// Stores the action context that a TCC or saga method added after its branch was registered, or
-    /// that an XA branch has nothing left to commit.
+    /// Stores the action context that a TCC or saga method added after its branch was registered,
+    /// or that an XA branch has nothing left to commit.
     void report(SeataRequest.BranchReport report, SeataClient client, Consumer<byte[]> done) {
         boolean hasEnded =
                 report.type() == SeataBranchType.XA
@@ -174,8 +174,8 @@ final class BranchRegistrar {
                 });
     }
 
-    /// Reads the transaction of a report. The outcome is a conflict unless it has the branch and the
-    /// client may report on it.
+    /// Reads the transaction of a report. The outcome is a conflict unless it has the branch and
+    /// the client may report on it.
     void readReported(
             SeataRequest.BranchReport report, SeataClient client, Consumer<TransactionOutcome> done) {
         String id = Long.toString(report.branch());

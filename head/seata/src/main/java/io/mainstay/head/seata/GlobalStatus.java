@@ -19,7 +19,8 @@ final class GlobalStatus {
     static final int TIMEOUT_ROLLBACKED = 13;
     static final int TIMEOUT_ROLLBACK_FAILED = 14;
 
-    /// Of a transaction that does not exist. From a saga: it failed with nothing to compensate.
+    /// The status of a transaction that does not exist. In a saga's report: it failed with nothing
+    /// to compensate.
     static final int FINISHED = 15;
 
     private GlobalStatus() {}

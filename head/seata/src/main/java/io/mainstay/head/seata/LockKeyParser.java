@@ -5,15 +5,16 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Rows as clients name them, `table:key,key;table:key`, one by one: `table:key`.
+/// Expands a Seata lock key, `table:key,key;table:key`, into one `table:key` name per row.
 final class LockKeyParser {
 
     static final int MAX_ROWS = 250_000;
 
-    /// Of all names together. Each name repeats its table, so the request's size is no bound.
+    /// The limit for all names together. Each name repeats its table, so the request size does not
+    /// bound the total.
     private static final int MAX_TOTAL_CHARS = 16 << 20;
 
-    /// Of one name, which must fit into a log entry.
+    /// The limit for one name, which must fit into a log entry.
     private static final int MAX_NAME_CHARS = 250_000;
 
     private static final Pattern TABLE = Pattern.compile("[^;]+");

@@ -6,8 +6,11 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/// A branch that an application was asked to end, and has not yet. The node stops waiting and asks again later; the application is not told twice meanwhile, since Seata's client ends a branch in two
-/// threads at once then and fails at it. On the connection's event loop only.
+/// A branch commit or rollback that was sent to an application and has not completed yet.
+///
+/// After a timeout, the retry waits for this request instead of sending another. Otherwise Seata's
+/// client would process the branch on two threads at once, and fail. Confined to the connection's
+/// event loop.
 final class PendingBranchRequest {
 
     private final String key;
@@ -17,7 +20,7 @@ final class PendingBranchRequest {
     private @Nullable Future<?> timer;
     private boolean hasTimedOut;
 
-    /// @param key names branch and operation
+    /// @param key identifies the branch and the operation
     PendingBranchRequest(String key) {
         this.key = key;
     }
@@ -26,14 +29,14 @@ final class PendingBranchRequest {
         return key.equals(other);
     }
 
-    /// Whoever asked before has heard that there is no answer in time.
+    /// Attaches a new attempt. Any earlier attempt has already timed out.
     void awaitResponse(int callAttempt, Consumer<SeataBranchResponse> callback) {
         attempt = callAttempt;
         done = callback;
         deliverResponse();
     }
 
-    /// @param newTimer tells that there is no answer in time, and is turned off by one
+    /// @param newTimer reports the timeout; cancelled when the response arrives
     void setTimer(Future<?> newTimer) {
         timer = newTimer;
     }
@@ -50,7 +53,8 @@ final class PendingBranchRequest {
         }
     }
 
-    /// Tells the try that there is no answer in time, if it waits. Returns whether that is the first time.
+    /// Times out the attempt if it is still waiting. Returns whether this is the request's first
+    /// timeout.
     boolean onTimeout(int callAttempt) {
         boolean isFirst = !hasTimedOut;
         if (attempt == callAttempt) {
@@ -65,7 +69,7 @@ final class PendingBranchRequest {
         done = null;
         Future<?> pendingTimer = timer;
         if (pendingTimer != null) {
-            // There may be thousands of them a second.
+            // Cancel the timer, because thousands may be created per second.
             pendingTimer.cancel(false);
             timer = null;
         }
@@ -74,7 +78,7 @@ final class PendingBranchRequest {
         }
     }
 
-    /// Whether nobody waits and the answer was told.
+    /// Whether the response has been delivered and no attempt is waiting.
     boolean isComplete() {
         return done == null && response != null;
     }

@@ -32,7 +32,7 @@ final class SagaRecovery {
     /// The engine names its transactions like this.
     private static final String NAME_PREFIX = "$Saga_";
 
-    /// Tells the engine to apply the state machine's `RecoverStrategy`.
+    /// Makes the engine apply the state machine's `RecoverStrategy`.
     private static final String AFTER_TIMEOUT = "TimeoutRollbacking";
 
     private static final String FAILED = "the saga failed";
@@ -68,8 +68,8 @@ final class SagaRecovery {
         return new TransactionBranch(TransactionBranch.ENGINE_ID, AFTER_TIMEOUT, List.of(), leg, leg);
     }
 
-    /// Handles a global report. For a transaction that is no saga it changes nothing: a saga that
-    /// runs inside another transaction reports too, and must not decide for it.
+    /// Handles a global report. Changes nothing if the transaction is not a saga: a saga nested in
+    /// another transaction also reports, and must not decide the outer transaction.
     void report(SeataRequest.GlobalReport report, SeataClient client, Consumer<TransactionOutcome> done) {
         String xid = report.xid();
         TransactionStatus status =
@@ -150,7 +150,7 @@ final class SagaRecovery {
                 : "RollbackRetrying";
     }
 
-    /// Changes the saga's direction if the engine's response asks for it. If that change is lost,
+    /// Changes the saga's direction if the engine's response requests it. If that change is lost,
     /// the call is retried and gets the same response.
     void onResponse(BranchCall call, SeataBranchResponse response, Runnable done) {
         TransactionStatus status = newDirection(call.op(), response.status());

@@ -2,7 +2,7 @@ package io.mainstay.head.seata;
 
 import io.mainstay.head.base.ClientPrincipal;
 
-/// Who may begin transactions and take part in them.
+/// Decides which principals may begin and join transactions.
 final class SeataAuthorizer {
 
     private SeataAuthorizer() {}

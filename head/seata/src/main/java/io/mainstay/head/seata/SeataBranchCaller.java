@@ -28,7 +28,7 @@ record SeataBranchCaller(
     /// The default of Seata's `server.xaerNotaRetryTimeout`.
     private static final long UNKNOWN_XA_BRANCH_WAIT_MS = 60_000;
 
-    /// Seven seconds after the first one.
+    /// The last attempt comes seven seconds after the first.
     private static final int UNREPORTED_ROLLBACK_ATTEMPTS = 8;
 
     @Override
@@ -123,8 +123,9 @@ record SeataBranchCaller(
                 > timeoutMs + Math.max(UNKNOWN_XA_BRANCH_WAIT_MS, timeoutMs);
     }
 
-    /// Asks the first instance, and the next one for as long as the XA branch is unknown. MySQL and
-    /// MariaDB show a prepared branch only to the connection that still holds it.
+    /// Sends the request to the first instance, and to the next one for as long as the XA branch is
+    /// unknown. MySQL and MariaDB show a prepared branch only to the connection that still holds
+    /// it.
     private static void send(
             List<SeataConnection> instances,
             byte[] body,

@@ -56,7 +56,8 @@ record SeataBranchResponse(int status, String problem) {
         }
     }
 
-    /// Whether the database does not know the XA branch on the connection that was asked.
+    /// Whether the database does not know the XA branch on the connection that received the
+    /// request.
     boolean isUnknownXaBranch() {
         return status == COMMIT_XAER_NOTA || status == ROLLBACK_XAER_NOTA;
     }

@@ -4,18 +4,19 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
-/// Where a branch is ended: `seata://AT/application/resource?client=address`, with names encoded.
+/// The address for a branch's commit or rollback: `seata://AT/application/resource?client=address`,
+/// with URL-encoded names.
 ///
 /// @param application empty for a [remote action][#isRemoteAction]
-/// @param client `host:port` of the connection that registered the branch; empty if it is not known.
-///     Written only at format level 5, because older nodes would take it for a part of the resource
+/// @param client `host:port` of the connection that registered the branch; empty if unknown.
+///     Written only at format level 5, because older nodes would parse it as part of the resource
 record SeataBranchTarget(SeataBranchType type, String application, String resource, String client) {
 
     static final String SCHEME = "seata";
 
     private static final String PREFIX = SCHEME + "://";
 
-    /// An empty name: an empty part would be lost.
+    /// The placeholder for an empty name, because an empty path segment would be lost.
     private static final String EMPTY_NAME = "+";
 
     private static final String CLIENT = "?client=";
@@ -41,7 +42,7 @@ record SeataBranchTarget(SeataBranchType type, String application, String resour
                 || (type == SeataBranchType.TCC && client.isEmpty());
     }
 
-    /// @throws IllegalArgumentException if it is none
+    /// @throws IllegalArgumentException if the address is malformed
     static SeataBranchTarget of(String text) {
         int query = text.indexOf(CLIENT);
         return query < 0

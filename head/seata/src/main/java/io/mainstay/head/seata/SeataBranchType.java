@@ -2,7 +2,7 @@ package io.mainstay.head.seata;
 
 import io.mainstay.common.NumberedEnum;
 
-/// How a branch is undone. The numbers are Seata's.
+/// Seata's branch types, which determine how a branch is rolled back. The numbers are Seata's.
 enum SeataBranchType implements NumberedEnum {
     AT(0),
     TCC(1),
@@ -22,7 +22,7 @@ enum SeataBranchType implements NumberedEnum {
         return number;
     }
 
-    /// @throws IllegalArgumentException if there is none
+    /// @throws IllegalArgumentException if the number is unknown
     static SeataBranchType of(int number) {
         SeataBranchType type = NumberedEnum.find(SeataBranchType.class, number);
         if (type == null) {

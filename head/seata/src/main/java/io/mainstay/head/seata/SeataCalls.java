@@ -22,15 +22,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/// What this node does about each question. Thread-safe; answers come on any thread.
+/// Handles the requests of Seata clients. Thread-safe; responses are delivered on any thread.
 final class SeataCalls {
 
-    /// Who asks for the end is answered within this time, whether it has come or not: clients wait for 30 s.
+    /// A commit or rollback gets a response within this time, even if it has not finished. Clients
+    /// time out after 30 s.
     private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
     private static final long RETRY_MS = 1_000;
 
-    /// The pause before a decision is proposed again, as during a failover.
+    /// The backoff before a decision is proposed again, as during a failover.
     private static final long PROPOSAL_BACKOFF_MS = 200;
 
     private final GlobalTransactionCoordinator transactions;
@@ -52,7 +53,7 @@ final class SeataCalls {
         transactions.enableEventLoopBatching(endOfIteration);
     }
 
-    /// @param done gets the body of the answer
+    /// @param done receives the response body
     void handle(SeataRequest request, SeataClient client, Consumer<byte[]> done) {
         switch (request) {
             case SeataRequest.Begin begin -> begin(begin, client, done);
@@ -242,10 +243,11 @@ final class SeataCalls {
                 });
     }
 
-    /// Nothing can undo it any more, so its rows are free. Local transactions are committed already where the client undoes by its own log (AT): what is left is to
-    /// clean up, and nobody waits for that.
+    /// Releases the row locks, because the transaction can no longer be rolled back. AT branches
+    /// have already committed locally and only need their undo logs deleted, so the response does
+    /// not wait for them.
     private void onCommitted(GlobalTransaction transaction, Consumer<byte[]> done) {
-        // A saga may still be compensated, and keeps its rows until it has ended.
+        // A saga may still be compensated, and keeps its row locks until it has ended.
         if (!transaction.hasEngine() && releaseLocks(transaction) == transaction.branches().size()) {
             done.accept(SeataResponses.globalStatus(SeataMessageType.COMMIT, GlobalStatus.COMMITTED));
         } else {
@@ -267,7 +269,7 @@ final class SeataCalls {
                 });
     }
 
-    /// Frees its rows; returns how many of its branches are of the mode that takes some.
+    /// Releases the transaction's row locks, and returns the number of its AT branches.
     private int releaseLocks(GlobalTransaction owner) {
         List<String> databases = new ArrayList<>();
         int atBranches = 0;

@@ -5,9 +5,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The client of a connection, as it registered.
+/// The identity of a connection's client, from its registration.
 ///
-/// @param version of its Seata library
+/// @param version the version of its Seata library
 /// @param group its transaction service group
 /// @param address `host:port` of its end of the connection
 /// @param nodeAddress `host:port` by which it knows this node

@@ -20,13 +20,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// One application's connection: its questions are answered, and it is asked about its branches. On
-/// its event loop only, but for [#sendBranchRequest].
+/// One connection of a Seata client: handles its requests, and sends it branch commits and
+/// rollbacks. Confined to its event loop, except for [#sendBranchRequest].
 final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(SeataConnection.class);
 
-    /// The limit of Seata's own codec. Also that of a body after decompression.
+    /// The limit of Seata's own codec. Also applies to a body after decompression.
     private static final int MAX_FRAME_BYTES = 8 << 20;
 
     private static final int MAX_RESOURCES = 10_000;
@@ -35,12 +35,14 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
 
     private static final int INITIAL_WRITE_BUFFER_BYTES = 4 << 10;
 
-    /// The length of a frame begins at its fourth byte, and counts the seven bytes up to its end.
+    /// The length field starts at the frame's fourth byte, and its value includes the first seven
+    /// bytes.
     private static final int LENGTH_AT = 3;
 
     private static final int LENGTH_BYTES = 4;
 
-    /// A question that is late and has no answer for so long is sent again when it is asked again.
+    /// A request without a response this long after its timeout counts as lost, so the next retry
+    /// sends it again.
     private static final int LOST_AFTER_SECONDS = 60;
 
     private final SeataCalls calls;
@@ -54,12 +56,12 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     /// `null` until the client has registered.
     private volatile @Nullable SeataClient client;
 
-    /// Frames that leave with the end of this turn.
+    /// Frames to flush at the end of this event loop iteration.
     private @Nullable ByteBuf writeBuffer;
 
     private volatile @Nullable ChannelHandlerContext context;
 
-    /// @param advertised `null`: clients know this node by the address that they connected to
+    /// @param advertised `null` if clients know this node by the address that they connected to
     SeataConnection(
             SeataCalls calls,
             SeataLogin login,
@@ -92,7 +94,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
         }
     }
 
-    /// Its application's id, once it has said it.
+    /// Returns the client's application id, once it has registered.
     String application() {
         SeataClient registeredClient = client;
         return registeredClient == null ? "" : registeredClient.application();
@@ -135,7 +137,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
                                     frame.id(),
                                     new byte[0]));
             case SeataFrame.HEARTBEAT_RESPONSE -> {
-                // It lives.
+                // The client is alive; nothing to do.
             }
             case SeataFrame.RESPONSE -> onResponse(frame);
             case SeataFrame.REQUEST, SeataFrame.ONE_WAY -> onRequest(channel, frame);
@@ -247,9 +249,9 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
         runOnLoop(() -> write(new SeataFrame(SeataFrame.ONE_WAY, SeataFrame.SEATA, (byte) 0, ++lastId, body)));
     }
 
-    /// Asks the application to end a branch. Any thread.
+    /// Sends a branch commit or rollback to the application. Any thread.
     ///
-    /// @param body as it is sent
+    /// @param body the encoded request
     void sendBranchRequest(byte[] body, BranchCall call, Consumer<SeataBranchResponse> done) {
         ChannelHandlerContext current = context;
         if (current == null || current.executor().isShuttingDown()) {
@@ -299,7 +301,8 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
         }
     }
 
-    /// The id of a question that has no answer yet, or one that nobody listened to; 0 if there is none.
+    /// Returns the id of a request whose response is outstanding or not yet delivered; 0 if there
+    /// is none.
     private int findPendingId(String key) {
         return pendingRequests.entrySet().stream()
                 .filter(each -> each.getValue().hasKey(key))

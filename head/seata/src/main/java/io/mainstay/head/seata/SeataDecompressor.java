@@ -32,7 +32,7 @@ final class SeataDecompressor {
 
     private static final int LZ4_LENGTHS_AT = 9;
 
-    /// Of LZ4's format: one input byte gives at most this many.
+    /// The maximum number of output bytes per input byte in the LZ4 format.
     private static final int LZ4_MAX_RATIO = 255;
 
     /// A window of 8 MiB holds the largest body.

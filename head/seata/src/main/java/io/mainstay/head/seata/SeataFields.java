@@ -4,17 +4,18 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Fields of bodies: numbers, and texts behind their length in two or four bytes.
+/// Reads and writes the fields of a message body: numbers, and strings with a length prefix of two
+/// or four bytes.
 final class SeataFields {
 
     private SeataFields() {}
 
-    /// @throws IllegalArgumentException if there are fewer bytes than it says
+    /// @throws IllegalArgumentException if the length prefix exceeds the remaining bytes
     static String string(ByteBuffer in) {
         return string(in, in.getShort());
     }
 
-    /// With its length in four bytes.
+    /// Reads a string with a four-byte length prefix.
     static String longString(ByteBuffer in) {
         return string(in, in.getInt());
     }
@@ -37,7 +38,7 @@ final class SeataFields {
         private byte[] out = new byte[64];
         private int length;
 
-        /// @param type of the message
+        /// @param type the message type code
         Writer(int type) {
             number(type, Short.BYTES);
         }

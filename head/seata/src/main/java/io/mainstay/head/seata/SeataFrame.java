@@ -2,12 +2,12 @@ package io.mainstay.head.seata;
 
 import io.netty.buffer.ByteBuf;
 
-/// One message between a client and this node.
+/// One frame of Seata's protocol.
 ///
-/// @param type see the constants
-/// @param serializer how the body is written; only [#SEATA] is spoken
-/// @param id of a request, and of its answer
-/// @param body kind and fields; empty for beats
+/// @param type one of the frame type constants
+/// @param serializer the body's encoding; only [#SEATA] is supported
+/// @param id correlates a request with its response
+/// @param body the message type and fields; empty for heartbeats
 record SeataFrame(byte type, byte serializer, byte compressor, int id, byte[] body) {
 
     static final byte REQUEST = 0;
@@ -25,7 +25,7 @@ record SeataFrame(byte type, byte serializer, byte compressor, int id, byte[] bo
     /// The next version has the same layout. Seata's server responds to it in version 1 too.
     private static final byte VERSION_2 = 2;
 
-    /// Places in the head.
+    /// Byte positions in the header.
     private static final int TYPE_AT = 9;
 
     private static final int ID_AT = 12;
@@ -38,7 +38,7 @@ record SeataFrame(byte type, byte serializer, byte compressor, int id, byte[] bo
         return in.getByte(in.readerIndex() + TYPE_AT) == RESPONSE;
     }
 
-    /// Whether it takes more bytes to tell what begins here.
+    /// Whether more bytes are needed to classify the next frame.
     static boolean isTooShort(ByteBuf in) {
         int bytes = in.readableBytes();
         return bytes < Short.BYTES
@@ -46,21 +46,22 @@ record SeataFrame(byte type, byte serializer, byte compressor, int id, byte[] bo
                         && (bytes < HEADER_BYTES || isResponse(in) && bytes < HEADER_BYTES + Short.BYTES);
     }
 
-    /// Whether here is an answer that its client could not write: a head without a body, whose length is whatever the client's buffer had, and behind it the next frame.
+    /// Whether the buffer starts with a torn response, which the client failed to encode: a header
+    /// with an arbitrary length field and no body, directly followed by the next frame.
     static boolean isTorn(ByteBuf in) {
         return hasMagicAt(in, 0) && isResponse(in) && hasMagicAt(in, HEADER_BYTES);
     }
 
-    /// Skips a torn answer and returns its id.
+    /// Skips a torn response and returns its id.
     static int skipTorn(ByteBuf in) {
         int id = in.getInt(in.readerIndex() + ID_AT);
         in.skipBytes(HEADER_BYTES);
         return id;
     }
 
-    /// Reads a whole frame.
+    /// Reads a complete frame.
     ///
-    /// @throws IllegalArgumentException if it is none
+    /// @throws IllegalArgumentException if the frame is malformed
     static SeataFrame read(ByteBuf in) {
         int start = in.readerIndex();
         if (in.readUnsignedShort() != MAGIC) {
@@ -81,7 +82,7 @@ record SeataFrame(byte type, byte serializer, byte compressor, int id, byte[] bo
             throw new IllegalArgumentException(
                     "invalid frame: total length %d, header length %d".formatted(length, headerLength));
         }
-        // Between head and body there may be pairs of texts, which mean nothing here.
+        // Skip the optional key-value pairs at the end of the header.
         in.readerIndex(start + headerLength);
         byte[] body = new byte[length - headerLength];
         in.readBytes(body);
@@ -100,7 +101,7 @@ record SeataFrame(byte type, byte serializer, byte compressor, int id, byte[] bo
                 .writeBytes(body);
     }
 
-    /// An answer to this request.
+    /// Returns the response frame for this request.
     SeataFrame toResponse(byte[] responseBody) {
         return new SeataFrame(RESPONSE, SEATA, (byte) 0, id, responseBody);
     }

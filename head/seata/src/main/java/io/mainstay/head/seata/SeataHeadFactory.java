@@ -27,16 +27,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// Seata's protocol, as a part of the node.
+/// Starts the listener for Seata's protocol.
 public final class SeataHeadFactory implements HeadFactory {
 
-    /// The server's version that clients are told, as they choose their ways by it.
+    /// The server version reported to clients, which adapt their behavior to it.
     static final String VERSION = "2.0.0";
 
     private static final HeadPort PORT =
             new HeadPort("seata", 8091, "Seata protocol for distributed transactions");
 
-    /// Clients beat every five seconds.
+    /// Clients send a heartbeat every five seconds.
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration ANNOUNCE_TICK = Duration.ofSeconds(1);
@@ -117,7 +117,8 @@ public final class SeataHeadFactory implements HeadFactory {
         }
     }
 
-    /// Registers this node where the settings ask for it. Returns the steps that undo it, in order.
+    /// Registers this node in the configured registries. Returns the steps that deregister it, in
+    /// order.
     private static List<Runnable> announce(
             HeadContext context, @Nullable SeataAddress advertised, Endpoint endpoint)
             throws IOException {

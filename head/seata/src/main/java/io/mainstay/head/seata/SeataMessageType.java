@@ -1,6 +1,6 @@
 package io.mainstay.head.seata;
 
-/// Numbers of messages. That of an answer is one higher than its question's.
+/// Seata's message type codes. The code of a response is that of its request plus one.
 final class SeataMessageType {
 
     static final int BEGIN = 1;

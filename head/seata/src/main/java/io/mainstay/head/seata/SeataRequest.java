@@ -8,15 +8,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What clients ask.
+/// A request from a Seata client, with its decoder.
 sealed interface SeataRequest {
 
-    /// An application that begins transactions, or one that has resources.
+    /// Registers a transaction manager (TM) or a resource manager (RM).
     ///
-    /// @param application its id
-    /// @param group its transaction service group
-    /// @param extra what it adds about itself, credentials among it
-    /// @param resources names joined by commas; empty for those that only begin transactions
+    /// @param application the application id
+    /// @param group the transaction service group
+    /// @param extra additional client data, including credentials
+    /// @param resources comma-separated resource names; empty for a TM
     record Register(
             boolean isRm,
             String version,
@@ -34,11 +34,11 @@ sealed interface SeataRequest {
 
     record Status(String xid) implements SeataRequest {}
 
-    /// How a saga that its client drives has gone.
+    /// Reports the status of a saga that the client executes.
     record GlobalReport(String xid, int status) implements SeataRequest {}
 
-    /// @param rows as `table:key,key;table:key`
-    /// @param data comes back when the branch ends
+    /// @param rows in the format `table:key,key;table:key`
+    /// @param data returned to the client with the branch commit or rollback
     record BranchRegister(String xid, SeataBranchType type, String resource, String rows, String data)
             implements SeataRequest {}
 
@@ -51,7 +51,7 @@ sealed interface SeataRequest {
 
     record Merged(List<SeataRequest> all) implements SeataRequest {}
 
-    /// @throws IllegalArgumentException if it cannot be read or is nothing that is asked
+    /// @throws IllegalArgumentException if the message is malformed or not a known request
     static SeataRequest read(ByteBuffer in) {
         try {
             return read(in.getShort(), in);
@@ -87,7 +87,7 @@ sealed interface SeataRequest {
         };
     }
 
-    /// Fields at the end may be absent.
+    /// Trailing fields are optional.
     private static Register register(boolean isRm, ByteBuffer in) {
         String version = string(in);
         String application = in.remaining() < 2 ? "" : string(in);
@@ -97,7 +97,7 @@ sealed interface SeataRequest {
                 isRm, version, application, group, extra, in.remaining() < 4 ? "" : longString(in));
     }
 
-    /// The transaction, then text that means nothing here.
+    /// Reads the xid, and skips the unused string after it.
     private static String readXid(ByteBuffer in) {
         String xid = string(in);
         string(in);

@@ -44,9 +44,9 @@ final class SeataResourceRegistry {
         return Set.copyOf(byName.keySet());
     }
 
-    /// Returns the connections that may end a branch: first the one that registered it, then others
-    /// from the same host, then the rest, as in Seata. The instance that ran phase one may hold
-    /// state in memory that phase two needs. Equal candidates take turns.
+    /// Returns the connections that may commit or roll back a branch: first the one that registered
+    /// it, then others from the same host, then the rest, as in Seata. The instance that ran phase
+    /// one may hold state in memory that phase two needs. Equal candidates are used round robin.
     List<SeataConnection> find(SeataBranchTarget target) {
         List<SeataConnection> all = byName.getOrDefault(target.resource(), List.of());
         List<SeataConnection> found = new ArrayList<>(all);

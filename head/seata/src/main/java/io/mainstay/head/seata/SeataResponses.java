@@ -4,10 +4,10 @@ import io.mainstay.head.seata.SeataFields.Writer;
 
 import java.util.List;
 
-/// What clients are answered, as bodies.
+/// Encodes the bodies of responses to Seata clients.
 final class SeataResponses {
 
-    /// Why something failed. In the order of Seata's numbers.
+    /// Seata's error codes.
     static final int UNKNOWN = 0;
 
     static final int BEGIN_FAILED = 1;
@@ -44,7 +44,7 @@ final class SeataResponses {
         return failure(SeataMessageType.BEGIN, message, BEGIN_FAILED).string("").string("").toByteArray();
     }
 
-    /// To commit, rollback, status or report.
+    /// Encodes the response to a global commit, rollback, status or report request.
     static byte[] globalStatus(int type, int status) {
         return success(type).number(status, 1).toByteArray();
     }
@@ -73,7 +73,7 @@ final class SeataResponses {
         return success(SeataMessageType.LOCK_QUERY).number(isLockable ? 1 : 0, Short.BYTES).toByteArray();
     }
 
-    /// Answers to messages that came merged, in their order.
+    /// Encodes the responses to a merged request, in request order.
     static byte[] merged(List<byte[]> all) {
         int bytes = Short.BYTES;
         for (byte[] each : all) {

@@ -21,7 +21,8 @@ final class SevenZDecompressor {
             throw new IOException("the data is not a 7z archive");
         }
         archive.skipNBytes(HEADER_BYTES - MAGIC.length);
-        // The default dictionary has 8 MiB, as the clients'. The cache reuses it.
+        // The default dictionary size is 8 MiB, the same as the clients use. The cache reuses the
+        // buffer.
         return new LZMA2Options().getInputStream(archive, BasicArrayCache.getInstance());
     }
 }

@@ -8,11 +8,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// Tells applications to delete old rows of `undo_log`: those of commits that an application lost in
-/// a crash, and the markers of rollbacks that found nothing to undo. Confined to one thread.
+/// Requests that applications delete old `undo_log` rows: those of commits that an application lost
+/// in a crash, and the markers of rollbacks that found nothing to undo. Confined to one thread.
 final class UndoLogCleaner {
 
-    /// How long after a database is registered it is cleaned for the first time, at most.
+    /// The maximum delay from a database's registration to its first cleanup.
     private static final Duration FIRST_DELAY = Duration.ofMinutes(3);
 
     private final SeataResourceRegistry resources;

@@ -5,7 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/// Tracks for how long the instances at this node have not known an XA branch. Thread-safe.
+/// Tracks how long the instances connected to this node have reported an XA branch as unknown.
+/// Thread-safe.
 ///
 /// After an outage a transaction can be past its deadline at the first response. The instance that
 /// holds the prepared branch needs time to reconnect before the branch may count as ended.

@@ -20,7 +20,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/// Seata's clients take any response to a commit for a success, unless its status says otherwise.
+/// Seata clients treat any response to a commit as a success, unless its status says otherwise.
 @Timeout(60)
 class CommitRetryTest {
 

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// Messages as bytes, in the order of fields that Seata's client has.
+/// Tests the wire format of messages, with the field order of Seata's client.
 class SeataMessagesTest {
 
     private static SeataRequest read(byte[] body) {
@@ -51,7 +51,7 @@ class SeataMessagesTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /// Seata's client sends this much of an answer when it fails while it writes it.
+    /// Seata's client sends only this part of a response if it fails while encoding it.
     @Test
     void tornResponseIsSkipped() {
         ByteBuf bytes = Unpooled.buffer();

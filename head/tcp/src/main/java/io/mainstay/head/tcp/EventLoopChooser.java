@@ -6,14 +6,14 @@ import io.netty.util.concurrent.EventExecutorChooserFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 
-/// Gives sockets their event loops in turn: the first few loops while there are few sockets, whose
-/// requests then share their wake-ups, and all of them for a crowd.
+/// Assigns sockets to event loops round-robin. With few sockets it uses only the first loops, so
+/// that requests share wake-ups. With many sockets it uses all loops.
 ///
-/// @param initialLoops loops, at least 1
-/// @param openSockets that are open
+/// @param initialLoops the number of loops used at first, at least 1
+/// @param openSockets the current number of open sockets
 record EventLoopChooser(int initialLoops, IntSupplier openSockets) implements EventExecutorChooserFactory {
 
-    /// For each of the first loops.
+    /// The number of sockets that each initial loop gets before further loops are used.
     static final int SOCKETS_PER_LOOP = 512;
 
     @Override
@@ -21,7 +21,7 @@ record EventLoopChooser(int initialLoops, IntSupplier openSockets) implements Ev
         AtomicInteger counter = new AtomicInteger();
         return () -> {
             int fullLoops = openSockets.getAsInt() / SOCKETS_PER_LOOP;
-            // The others catch up before all get their turns.
+            // Fill the remaining loops to the same level before rotating over all of them.
             boolean catchUp = fullLoops >= initialLoops && fullLoops < loops.length;
             int from = catchUp ? initialLoops : 0;
             int to = fullLoops < initialLoops ? initialLoops : loops.length;

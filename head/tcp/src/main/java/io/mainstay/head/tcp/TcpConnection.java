@@ -2,12 +2,13 @@ package io.mainstay.head.tcp;
 
 import io.netty.channel.ChannelPipeline;
 
-/// One client of a binary protocol. On its event loop only.
+/// One client connection of a binary protocol. Confined to its event loop.
 public interface TcpConnection {
 
-    /// Adds the protocol's handlers; TLS is there already.
+    /// Adds the protocol's handlers. The TLS handler is already in the pipeline.
     void addHandlers(ChannelPipeline pipeline);
 
-    /// The node stops: tells the client so, if the protocol can, and closes the socket soon.
+    /// Called when the node stops. Notifies the client if the protocol allows it, and closes the
+    /// socket promptly.
     void onShutdown();
 }

@@ -4,12 +4,12 @@ import io.mainstay.common.Check;
 
 import java.time.Duration;
 
-/// What strangers may take of a server before it knows who they are.
+/// The limits that protect a server from unauthenticated clients.
 ///
-/// @param maxSockets that are open at once, on all its ports together; one more is closed without a
-///     word
-/// @param idleTimeout a socket without a byte for so long is closed; zero: the protocol has beats
-///     of its own and sees to it
+/// @param maxSockets the max open sockets across all ports; further ones are closed without a
+///     response
+/// @param idleTimeout a socket that receives nothing for this long is closed; zero if the protocol
+///     handles this with its own heartbeats
 public record TcpLimits(int maxSockets, Duration idleTimeout) {
 
     public TcpLimits {

@@ -9,19 +9,18 @@ import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Where a server shall listen.
+/// The address and TLS settings of a port to listen on.
 ///
-/// @param id of its [HeadPort]
-/// @param scheme of its URL
-/// @param host address to bind
-/// @param port 0: a free one
-/// @param tls `null`: without
+/// @param id the id of its [HeadPort]
+/// @param scheme the URL scheme
+/// @param host the address to bind
+/// @param port 0 for any free port
+/// @param tls `null` for plain TCP
 public record TcpPort(String id, String scheme, String host, int port, @Nullable Tls tls) {
 
-    /// @param clientCa PEM file with the certificates that sign those of clients; `null`: no client
-    ///     is asked for one
-    /// @param clientCertRequired whether a client without a certificate is turned away
-    /// @param protocols that a client may choose from (ALPN), the best first; empty: there is one
+    /// @param clientCa PEM file with the CAs for client certificates, or `null` to request none
+    /// @param clientCertRequired whether a client without a certificate is rejected
+    /// @param protocols the ALPN protocols in order of preference; empty to disable ALPN
     public record Tls(
             TlsKeyFiles keys, @Nullable Path clientCa, boolean clientCertRequired, List<String> protocols) {
 
@@ -30,7 +29,7 @@ public record TcpPort(String id, String scheme, String host, int port, @Nullable
         }
     }
 
-    /// The same, where clients choose the protocol if there is TLS.
+    /// Returns a copy that offers these ALPN protocols, if the port uses TLS.
     public TcpPort withAlpn(String... protocols) {
         return tls == null
                 ? this
@@ -42,7 +41,7 @@ public record TcpPort(String id, String scheme, String host, int port, @Nullable
                         new Tls(tls.keys, tls.clientCa, tls.clientCertRequired, List.of(protocols)));
     }
 
-    /// One of a node's ports, over TLS if it is [HeadPort#tlsOnly].
+    /// Configures one of the node's ports, with TLS if it is [HeadPort#tlsOnly].
     public static TcpPort of(HeadContext context, HeadPort port, String scheme) {
         TlsKeyFiles keys = context.tls();
         return new TcpPort(

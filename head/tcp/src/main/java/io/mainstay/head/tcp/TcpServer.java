@@ -54,29 +54,31 @@ import java.util.function.Supplier;
 
 import javax.net.ssl.SSLException;
 
-/// Listens for a binary protocol, on one port or several.
+/// Accepts connections for a binary protocol on one or more ports.
 ///
-/// It has event loops of its own, one for two cores and at least one, as the HTTP heads have theirs: a client that floods one protocol must not make
-/// beats of registered instances late. One of them also accepts connections, which is little work. Epoll where its library loads, otherwise NIO.
+/// Each server has its own event loops, separate from those of the HTTP heads, so that a client
+/// that floods one protocol cannot delay the heartbeats of registered instances. There is one loop
+/// per two cores, and at least one. One of them also accepts connections, which is cheap. Uses
+/// epoll if its native library loads, otherwise NIO.
 ///
-/// @param <C> what the protocol makes of a socket
+/// @param <C> the protocol's connection type
 public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpServer.class);
     private static final long CLOSE_SECONDS = 5;
 
-    /// For clients to read that the node stops.
+    /// The time that clients get to read the shutdown notice.
     private static final long SHUTDOWN_NOTICE_SECONDS = 2;
 
     private static final int MIN_READ_BYTES = 512;
     private static final int FIRST_READ_BYTES = 4 << 10;
 
-    /// Large frames come whole more often than not, and what is whole is not copied.
+    /// Large enough that most large frames arrive in one read, which avoids copying them.
     private static final int MAX_READ_BYTES = 256 << 10;
 
     private static final int BACKLOG = 4096;
 
-    /// Of the first message of TLS, which names the server.
+    /// Max size of the TLS ClientHello, which carries the server name (SNI).
     private static final int MAX_HELLO_BYTES = 64 << 10;
 
     private static final long HELLO_MS = 10_000;
@@ -90,13 +92,13 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     private final CompletableFuture<Void> allClosed = new CompletableFuture<>();
     private volatile boolean closing;
 
-    /// @param name of its threads, `mainstay-<name>`
+    /// @param name used for the thread names, `mainstay-<name>`
     public TcpServer(String name, TcpLimits limits) {
         this(name, limits, false);
     }
 
-    /// @param largeFanOut whether thousands of clients may have to be told something at one moment:
-    ///     then they get a loop for each core
+    /// @param largeFanOut whether thousands of clients may need a notification at once; if so, the
+    ///     server gets one loop per core
     public TcpServer(String name, TcpLimits limits, boolean largeFanOut) {
         int cores = Runtime.getRuntime().availableProcessors();
         int initialLoops = Math.max(1, cores / 2);
@@ -111,19 +113,21 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
                         epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 
-    /// Listens; returns when clients are served. Not thread-safe.
+    /// Starts listening, and returns once clients can be served. Not thread-safe.
     ///
-    /// @param connectionFactory called on the socket's event loop for each
-    /// @throws PortUnavailableException with a sentence for people; also if certificate or key
-    ///     cannot be used. Close the server then
+    /// @param connectionFactory called for each new socket, on its event loop
+    /// @throws PortUnavailableException with a user-facing message, also if the certificate or key
+    ///     is unusable. The caller must then close the server
     public Endpoint listen(TcpPort port, Supplier<C> connectionFactory) throws PortUnavailableException {
         SslContext tls = sslContext(port);
         return bind(port, tls == null ? null : tls::newHandler, connectionFactory);
     }
 
-    /// The same over TLS, with the certificate that belongs to the name that a client asks for.
+    /// Starts listening with TLS, and selects the certificate by the server name that the client
+    /// requests (SNI).
     ///
-    /// @param contexts by those names, asked for each connection: another one may be given at any time
+    /// @param contexts the TLS contexts by server name; looked up for each connection, so they may
+    ///     change at any time
     public Endpoint listen(
             TcpPort port, Mapping<? super String, SslContext> contexts, Supplier<C> connectionFactory)
             throws PortUnavailableException {
@@ -193,7 +197,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         }
     }
 
-    /// Lets clients choose one of the protocols (ALPN), the best first.
+    /// Returns an ALPN configuration for the protocols, which are in order of preference.
     public static ApplicationProtocolConfig alpnConfig(List<String> protocols) {
         return new ApplicationProtocolConfig(
                 Protocol.ALPN,
@@ -207,7 +211,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             @Nullable Function<ByteBufAllocator, ChannelHandler> tls,
             Supplier<C> connectionFactory) {
         if (closing || open.size() >= limits.maxSockets()) {
-            // No answer: who says nothing yet is not worth the memory of a sentence.
+            // Send no error response: an unauthenticated client is not worth the memory.
             LOG.debug("Rejected {} client {}: too many connections, or shutting down", name, channel.remoteAddress());
             channel.close();
             return;
@@ -224,10 +228,11 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         connection.addHandlers(channel.pipeline());
     }
 
-    /// Where a connection whose handlers only read writes with the fewest steps: among thousands of
-    /// sockets each of them is far from the processor.
+    /// Returns the context from which a write passes the fewest handlers, for a connection whose
+    /// own handlers are all inbound. With thousands of sockets, each handler is likely a CPU cache
+    /// miss.
     ///
-    /// @param handlerContext the context of one of these handlers
+    /// @param handlerContext the context of one of the connection's own handlers
     public static ChannelHandlerContext writeContext(ChannelHandlerContext handlerContext) {
         ChannelHandlerContext first = handlerContext.pipeline().context(IdleTimeoutHandler.class);
         return first == null ? handlerContext : first;
@@ -240,12 +245,13 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         }
     }
 
-    /// Sockets that are open now, whether their clients are known or not.
+    /// Returns the number of open sockets, authenticated or not.
     public int connectionCount() {
         return open.size();
     }
 
-    /// Calls `action` for each open connection, on its event loop; for none if the server is closed.
+    /// Runs `action` for each open connection on its event loop. Does nothing if the server is
+    /// closed.
     public void forEachConnection(Consumer<C> action) {
         try {
             open.forEach(
@@ -256,7 +262,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         }
     }
 
-    /// Calls `action` on each event loop; on none if the server is closed.
+    /// Runs `action` on each event loop. Does nothing if the server is closed.
     public void forEachLoop(Consumer<EventLoop> action) {
         try {
             loops.forEach(loop -> loop.execute(() -> action.accept((EventLoop) loop)));
@@ -265,8 +271,8 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         }
     }
 
-    /// Takes no more connections, says goodbye to clients, and ends the event loops when they are gone, or after some seconds. Idempotent; must not be
-    /// called on an event loop.
+    /// Stops accepting connections and notifies the clients. Stops the event loops once the clients
+    /// have disconnected, or after a few seconds. Idempotent; must not be called on an event loop.
     @Override
     public void close() {
         if (loops.isShuttingDown()) {
@@ -275,8 +281,8 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         closing = true;
         listeners.forEach(listener -> listener.close().awaitUninterruptibly());
         forEachConnection(TcpConnection::onShutdown);
-        // Event loops that end cut their connections first, also from what they were just asked to
-        // send.
+        // Wait first: an event loop that shuts down closes its connections and drops their pending
+        // writes.
         if (!open.isEmpty()) {
             allClosed.completeOnTimeout(null, SHUTDOWN_NOTICE_SECONDS, TimeUnit.SECONDS).join();
         }
@@ -288,7 +294,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         }
     }
 
-    /// Closes a socket on which nothing comes.
+    /// Closes a socket that has received nothing within the idle timeout.
     private static final class IdleTimeoutHandler extends IdleStateHandler {
 
         IdleTimeoutHandler(long maxMs) {

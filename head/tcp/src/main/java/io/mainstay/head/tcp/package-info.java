@@ -1,6 +1,8 @@
-/// What heads of binary protocols share: event loops, ports with and without TLS, counted and silent sockets, and the goodbye when a node stops.
+/// The TCP server that the heads of binary protocols share: event loops, plain and TLS ports,
+/// connection limits, idle timeouts and graceful shutdown.
 ///
-/// A connection belongs to one event loop for life, nothing on it blocks. Start with [TcpServer].
+/// A connection stays on one event loop for its lifetime, and nothing on that loop may block. Start
+/// with [TcpServer].
 @NullMarked
 package io.mainstay.head.tcp;
 

@@ -12,7 +12,7 @@ import java.util.List;
 
 class EventLoopChooserTest {
 
-    /// How many sockets each loop gets.
+    /// Returns the number of sockets assigned to each loop.
     private static int[] spread(int initialLoops, int totalLoops, int sockets) {
         EventExecutor[] loops = new EventExecutor[totalLoops];
         Arrays.setAll(loops, _ -> new DefaultEventExecutor());

@@ -23,7 +23,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/// An echo is a protocol, too.
+/// Tests the server with an echo protocol.
 @Timeout(600)
 class TcpServerTest {
 

@@ -5,7 +5,8 @@ import io.mainstay.platform.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Makes rates of counts, from one time that somebody asks to the next. Nothing is measured while nobody asks: the first answer is 0. One thread only.
+/// Computes rates from counter values between consecutive queries. Nothing is sampled in the
+/// background, so the first query returns 0. Not thread-safe.
 public final class CounterRateTracker {
 
     private static final long MIN_SAMPLE_INTERVAL_NANOS = 1_000_000_000L;
@@ -28,7 +29,8 @@ public final class CounterRateTracker {
         this.clock = clock;
     }
 
-    /// Change per second since the last sample, which is at least a second old; in thousandths.
+    /// Returns the change per second since the last sample, rounded to three decimals. Samples are
+    /// at least a second apart.
     public double rate(String name, long value) {
         long now = clock.nanoTime();
         Sample last = samples.get(name);

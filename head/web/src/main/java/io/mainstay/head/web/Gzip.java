@@ -8,10 +8,11 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/// Packs and unpacks gzip in memory, within bounds.
+/// Compresses and decompresses gzip in memory, with size limits.
 public final class Gzip {
 
-    /// A body of more than [#RATIO_FREE_BYTES] may be at most so many times its packed size: what packs better is made to harm.
+    /// Max compression ratio of a body larger than [#RATIO_FREE_BYTES]. A higher ratio indicates a
+    /// decompression bomb.
     private static final int MAX_RATIO = 100;
 
     private static final int RATIO_FREE_BYTES = 64 << 10;
@@ -19,7 +20,7 @@ public final class Gzip {
 
     private Gzip() {}
 
-    /// What became of packed bytes.
+    /// The result of decompression.
     public sealed interface Result {}
 
     public record Decompressed(byte[] bytes) implements Result {}
@@ -28,13 +29,13 @@ public final class Gzip {
 
     public record Corrupt() implements Result {}
 
-    /// Unpacks up to `maxBytes`; stops at the first byte that is too much.
+    /// Decompresses up to `maxBytes`, and stops as soon as the limit is exceeded.
     public static Result decompress(byte[] compressed, int maxBytes) {
         long ratioBytes = Math.max(RATIO_FREE_BYTES, (long) MAX_RATIO * compressed.length);
         return decompress(compressed, Math.min(maxBytes, ratioBytes), 0);
     }
 
-    /// Unpacks what was packed here and has `bytes` bytes.
+    /// Decompresses data that this node compressed and whose original size is `bytes`.
     public static Result decompressTrusted(byte[] compressed, int bytes) {
         return decompress(compressed, bytes, bytes);
     }
@@ -55,7 +56,7 @@ public final class Gzip {
         return new Decompressed(decompressed.toByteArray());
     }
 
-    /// Packs quickly rather than small: bodies are rebuilt at each change.
+    /// Compresses for speed rather than size, because bodies are rebuilt on every change.
     public static byte[] compress(byte[] bytes) {
         ByteArrayOutputStream compressed = new ByteArrayOutputStream(bytes.length / 4 + 64);
         try (GZIPOutputStream out = new FastGzip(compressed)) {

@@ -6,16 +6,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// Keeps pages of other sites away from a node on loopback: a name of theirs that resolves to
-/// 127.0.0.1 makes their requests look as if they came from the same site, but the header `Host`
-/// still has that name.
+/// Protects a loopback node from DNS rebinding. A foreign site whose name resolves to 127.0.0.1
+/// makes its requests appear same-origin, but their `Host` header still has the foreign name.
 ///
-/// A node that other machines can reach has many names that it does not know, and needs none of
-/// this: nobody gets anything from it without credentials, and a browser sends those of one name
-/// never to another.
+/// A node that other machines can reach has many names that it does not know, and needs no such
+/// check: it serves nothing without credentials, and a browser never sends one host name's
+/// credentials to another.
 ///
-/// @param boundHost the address that is listened on, in lower case
-/// @param loopback whether only this machine can reach it
+/// @param boundHost the bound address, in lower case
+/// @param loopback whether only this machine can reach the node
 public record HostHeaderCheck(String boundHost, boolean loopback) {
 
     private static final Pattern LOOPBACK =
@@ -36,13 +35,13 @@ public record HostHeaderCheck(String boundHost, boolean loopback) {
         return hosts.size() == 1 && isLocalName(hosts.getFirst());
     }
 
-    /// Whatever the port: a tunnel to this machine ends at another one.
+    /// Ignores the port, because a tunnel to this machine uses a different one.
     private boolean isLocalName(String host) {
         String name = PORT.matcher(host.toLowerCase(Locale.ROOT)).replaceFirst("");
         return name.equals(boundHost) || LOOPBACK.matcher(name).matches();
     }
 
-    /// What it would take, for messages.
+    /// Lists the allowed hosts, for error messages.
     public String describeAllowedHosts() {
         String defaults = "localhost, 127.0.0.1 or [::1]";
         return LOOPBACK.matcher(boundHost).matches() ? defaults : defaults + ", and " + boundHost;

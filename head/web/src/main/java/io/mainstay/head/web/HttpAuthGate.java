@@ -16,13 +16,15 @@ import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Lets a request pass with its principal, or has it refused: 401 without good credentials, 503 where none can be checked now.
+/// Authenticates an HTTP request and passes its principal to the handler. Responds with 401 for
+/// missing or invalid credentials, and with 503 if they cannot be checked now.
 ///
-/// At most [#MAX_PENDING] slow checks are under way, so that a flood of wrong passwords costs their senders an answer and not the node its
-/// memory. Thread-safe; `then` runs on the request's event loop.
+/// At most [#MAX_PENDING] slow checks are pending, so that a flood of wrong passwords gets error
+/// responses instead of exhausting the node's memory. Thread-safe; the handler runs on the
+/// request's event loop.
 public final class HttpAuthGate {
 
-    /// Slow checks under way at once.
+    /// Max number of concurrent slow checks.
     public static final int MAX_PENDING = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpAuthGate.class);
@@ -36,7 +38,7 @@ public final class HttpAuthGate {
     private final RejectionHandler rejectionHandler;
     private final AtomicInteger pending = new AtomicInteger();
 
-    /// How a head says no. Called on the request's event loop, before the body is read.
+    /// Sends a head's error response. Called on the request's event loop, before the body is read.
     public interface RejectionHandler {
 
         /// @param status 401 or 503
@@ -48,9 +50,9 @@ public final class HttpAuthGate {
         this.rejectionHandler = rejectionHandler;
     }
 
-    /// With answers in plain text.
+    /// Creates a gate that sends plain-text errors.
     ///
-    /// @param realm shown by browsers beside the password field
+    /// @param realm the realm that browsers show in the password prompt
     public HttpAuthGate(Authenticator authenticator, String realm) {
         this(authenticator, plainText(challenge(realm)));
     }
@@ -64,12 +66,12 @@ public final class HttpAuthGate {
         };
     }
 
-    /// The challenge for passwords, RFC 7617.
+    /// Returns the Basic authentication challenge (RFC 7617).
     public static String challenge(String realm) {
         return "Basic realm=\"" + realm + "\", charset=\"UTF-8\"";
     }
 
-    /// Call it before the body is read, on the request's event loop.
+    /// Authenticates the request. Call on the request's event loop, before the body is read.
     public void authenticate(HttpServerRequest request, Handler<ClientPrincipal> onAuthenticated) {
         AuthCredentials credentials =
                 AuthCredentials.parse(request.headers().get(HttpHeaders.AUTHORIZATION));
@@ -102,7 +104,8 @@ public final class HttpAuthGate {
                 result -> {
                     pending.decrementAndGet();
                     if (result instanceof AuthResult.Denied) {
-                        // As many lines as passwords can be hashed in a second, however many come.
+                        // The password hashing rate bounds these log lines, however many requests
+                        // arrive.
                         LOG.warn("Authentication failed for {} from {}", credentials, request.remoteAddress());
                     }
                     loop.runOnContext(

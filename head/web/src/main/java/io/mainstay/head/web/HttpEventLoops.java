@@ -6,18 +6,19 @@ import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.metrics.MetricsOptions;
 import io.vertx.core.spi.VertxMetricsFactory;
 
-/// Makes the event loops that all HTTP heads of a node share.
+/// Creates the event loops that all HTTP heads of a node share.
 public final class HttpEventLoops {
 
     private HttpEventLoops() {}
 
-    /// One event loop for two cores, at least one: the kernel's threads need the other half, and each further loop costs wake-ups.
-    /// Native epoll where its library is present. Close it when all heads are stopped.
+    /// Starts one event loop per two cores, and at least one. The kernel's threads need the other
+    /// cores, and each extra loop adds wake-ups. Uses native epoll if its library is present. Close
+    /// the result after all heads have stopped.
     public static Vertx start() {
         return start(defaultLoopCount());
     }
 
-    /// As the other, with somebody who is told of each request's begin, route and end.
+    /// Like [#start()], with a listener that is notified when a request begins, is routed and ends.
     public static Vertx start(VertxMetricsFactory metrics) {
         return Vertx.builder()
                 .with(options(defaultLoopCount()).setMetricsOptions(new MetricsOptions().setEnabled(true)))
@@ -29,7 +30,7 @@ public final class HttpEventLoops {
         return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
 
-    /// With a given number of event loops.
+    /// Starts the given number of event loops.
     public static Vertx start(int loops) {
         return Vertx.vertx(options(loops));
     }
@@ -41,7 +42,7 @@ public final class HttpEventLoops {
                 .setInternalBlockingPoolSize(2)
                 .setPreferNativeTransport(true)
                 .setUseDaemonThread(true)
-                // No cache directory in /tmp: nothing is served from the class path by it.
+                // Avoid a cache directory in /tmp: Vert.x serves no files from the class path here.
                 .setFileSystemOptions(
                         new FileSystemOptions()
                                 .setFileCachingEnabled(false)

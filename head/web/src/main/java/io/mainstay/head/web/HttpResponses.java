@@ -5,7 +5,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 
-/// Short answers that every head gives. On the request's event loop only.
+/// Sends the short HTTP responses that all heads use. Call only on the request's event loop.
 public final class HttpResponses {
 
     private static final CharSequence TEXT =
@@ -13,7 +13,7 @@ public final class HttpResponses {
 
     private HttpResponses() {}
 
-    /// A status without a body.
+    /// Responds with a status and no body.
     public static void empty(HttpServerRequest request, int status) {
         HttpServerResponse response = request.response();
         if (!response.ended()) {
@@ -21,7 +21,7 @@ public final class HttpResponses {
         }
     }
 
-    /// A status with one sentence of plain text.
+    /// Responds with a status and a plain-text message.
     public static void text(HttpServerRequest request, int status, String message) {
         HttpServerResponse response = request.response();
         if (!response.ended()) {
@@ -31,7 +31,7 @@ public final class HttpResponses {
         }
     }
 
-    /// An answer to a request whose body will not be read; see [#end].
+    /// Responds to a request whose body will not be read; see [#end].
     public static void reject(HttpServerRequest request, int status, String message) {
         HttpServerResponse response = request.response();
         if (response.ended()) {
@@ -44,8 +44,8 @@ public final class HttpResponses {
         end(request, Buffer.buffer(message));
     }
 
-    /// Ends a response whose status and headers are set. The connection ends with it if a body of the request is still under way, because
-    /// the rest of that would be taken for the next request's head.
+    /// Ends a response whose status and headers are set. Also closes the connection if the request
+    /// body is still arriving, because its remainder would be parsed as the next request.
     public static void end(HttpServerRequest request, Buffer body) {
         HttpServerResponse response = request.response();
         boolean bodyFollows = !request.isEnded() && declaresBody(request);
@@ -58,7 +58,8 @@ public final class HttpResponses {
         }
     }
 
-    /// A request without a body has not ended either when its head is handled.
+    /// Checks the headers, because `isEnded()` is also false while a request without a body is
+    /// being handled.
     private static boolean declaresBody(HttpServerRequest request) {
         String length = request.headers().get(HttpHeaders.CONTENT_LENGTH);
         return request.headers().contains(HttpHeaders.TRANSFER_ENCODING)

@@ -7,22 +7,23 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One call of an HTTP API; a head adds what may be done with it and what it does. See [RouteTable].
+/// One route of an HTTP API. A head adds the required permissions and the handler. See
+/// [RouteTable].
 public interface HttpRoute {
 
     HttpMethod method();
 
-    /// Begins with `/`; a part in braces stands for any one part.
+    /// Returns the path pattern, which begins with `/`. A segment in braces matches any one
+    /// segment.
     String path();
 
     default boolean acceptsMethod(HttpMethod requested) {
         return requested.equals(method());
     }
 
-    /// The parts that stand where the path has names, in their order, or `null` if it is another
-    /// path.
+    /// Returns the values of the path parameters in order, or `null` if the path does not match.
     ///
-    /// @param segments decoded, of the request
+    /// @param segments the decoded segments of the request path
     default @Nullable List<String> match(List<String> segments) {
         String[] pattern = path().substring(1).split("/");
         if (pattern.length != segments.size()) {

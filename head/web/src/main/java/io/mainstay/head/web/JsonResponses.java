@@ -6,16 +6,17 @@ import io.vertx.core.http.HttpServerResponse;
 
 import tools.jackson.databind.json.JsonMapper;
 
-/// Answers in JSON that no cache keeps and no browser runs. On the request's event loop only.
+/// Sends JSON responses with headers that prevent caching and execution in a browser. Call only on
+/// the request's event loop.
 public final class JsonResponses {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private JsonResponses() {}
 
-    /// Nothing if the request is answered or the client gone.
+    /// Sends a response. Does nothing if one was already sent or the client has disconnected.
     ///
-    /// @param value text, numbers, booleans, records, maps and lists of them
+    /// @param value strings, numbers, booleans, records, and maps and lists of them
     public static void send(HttpServerRequest request, int status, Object value) {
         HttpServerResponse response = request.response();
         if (response.ended() || response.closed()) {

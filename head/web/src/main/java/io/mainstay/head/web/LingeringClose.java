@@ -4,12 +4,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 
-/// Closes a connection whose client may still be sending a body that was refused.
+/// Closes a connection whose client may still be sending the body of a rejected request.
 ///
-/// Closing at once would make the kernel answer the bytes under way with a reset, and a reset makes
-/// the client's kernel forget the answer that it had received but not yet read (RFC 9112, section
-/// 9.6). So what still comes is thrown away until the body ends, [#MAX_BYTES] came or [#MAX_MS]
-/// passed.
+/// After an immediate close, the operating system would respond to the bytes in flight with a TCP
+/// reset. The reset makes the client's system drop the response that it has received but not yet
+/// read (RFC 9112, section 9.6). So incoming data is discarded until the body ends, [#MAX_BYTES]
+/// have arrived or [#MAX_MS] have passed.
 final class LingeringClose {
 
     static final long MAX_BYTES = 64 << 20;
@@ -22,7 +22,7 @@ final class LingeringClose {
         this.request = request;
     }
 
-    /// After the answer is written; on the request's event loop.
+    /// Call on the request's event loop, after the response is written.
     static void start(HttpServerRequest request) {
         if (request.isEnded()) {
             request.connection().close();

@@ -11,32 +11,34 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Where the node connects when somebody else names the address: never to its own ports, nor to
-/// link-local, multicast or unspecified addresses, where a machine has services that trust it. To
-/// loopback only if the node itself listens there only, or its operator named the target.
+/// Restricts outbound connections to client-supplied addresses (SSRF protection). The node never
+/// connects to its own ports, or to link-local, multicast or unspecified addresses, where a machine
+/// has services that trust it. It connects to loopback only if it listens only on loopback itself,
+/// or if the operator has allowed the target.
 ///
-/// It judges addresses, not names: resolve first, and connect to what was judged.
+/// The policy checks addresses, not host names: resolve first, then connect to the address that was
+/// checked.
 ///
 /// @param loopback whether only this machine can reach the node
-/// @param ownEndpoints ports that the node listens on at this moment
-/// @param allowedTargets what the operator lets through on loopback: `host` or `host:port`, lower
-///     case
+/// @param ownEndpoints the ports that the node currently listens on
+/// @param allowedTargets the loopback targets that the operator allows: `host` or `host:port`, in
+///     lower case
 public record OutboundConnectPolicy(boolean loopback, Supplier<List<Endpoint>> ownEndpoints, List<String> allowedTargets) {
 
     public OutboundConnectPolicy {
         allowedTargets = allowedTargets.stream().map(target -> target.toLowerCase(Locale.ROOT)).toList();
     }
 
-    /// @param setting a key of a list with what the operator lets through
+    /// @param setting the key of the list of allowed loopback targets
     public static OutboundConnectPolicy of(HeadContext context, String setting) {
         return new OutboundConnectPolicy(
                 context.loopback(), context.endpoints(), context.settings().list(setting));
     }
 
-    /// Why there is no connection to that address, a sentence; empty: there may be one.
+    /// Returns an error message if the connection is forbidden, or empty if it is allowed.
     ///
-    /// @param host as it was named
-    /// @param address what the name resolved to
+    /// @param host the host name as supplied
+    /// @param address the address that it resolved to
     public Optional<String> rejectionReason(String host, InetAddress address, int port) {
         String target = host + ":" + port;
         if (address.isLinkLocalAddress()
@@ -66,7 +68,7 @@ public record OutboundConnectPolicy(boolean loopback, Supplier<List<Endpoint>> o
             return address.isLoopbackAddress()
                     || NetworkInterface.getByInetAddress(address) != null;
         } catch (SocketException unknown) {
-            // Nobody can tell, so it may be here.
+            // If the check fails, assume that the address is local.
             return true;
         }
     }

@@ -5,12 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The parts of a path, decoded after it is split: `%2F` is part of a name.
+/// Splits a URL path into segments and then decodes them, so that `%2F` stays part of a segment.
 public final class PathSegments {
 
     private PathSegments() {}
 
-    /// Empty parts are left out.
+    /// Returns the non-empty segments.
     public static List<String> of(String path) {
         List<String> segments = new ArrayList<>();
         for (String segment : path.split("/", -1)) {
@@ -23,7 +23,7 @@ public final class PathSegments {
 
     private static String decode(String segment) {
         try {
-            // A path's plus is a plus.
+            // In a path, + is a literal plus, not a space.
             return URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException notPercentEncoded) {
             return segment;

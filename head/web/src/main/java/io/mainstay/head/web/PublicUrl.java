@@ -5,13 +5,13 @@ import io.vertx.core.http.HttpServerRequest;
 import java.net.URI;
 import java.util.Locale;
 
-/// The address at which people reach a port through a proxy, which may end TLS.
+/// The external address of a port behind a reverse proxy, which may terminate TLS.
 ///
 /// @param scheme `http` or `https`
-/// @param authority host, and the port where it is not the scheme's own; lower case
+/// @param authority the lower-case host, plus the port unless it is the scheme's default
 public record PublicUrl(String scheme, String authority) {
 
-    /// @throws IllegalArgumentException with a sentence for people
+    /// @throws IllegalArgumentException with a user-facing message
     public static PublicUrl parse(String text) {
         try {
             URI url = URI.create(text);
@@ -28,18 +28,19 @@ public record PublicUrl(String scheme, String authority) {
                 return new PublicUrl(scheme, isDefaultPort ? host : host + ":" + url.getPort());
             }
         } catch (IllegalArgumentException malformed) {
-            // Refused below, like a URL of another kind.
+            // Rejected below, like any other unsupported URL.
         }
         throw new IllegalArgumentException(
                 "'" + text + "' is not a valid public URL; expected an http or https URL such as https://mainstay.example.org");
     }
 
-    /// What a browser sends as `Origin` with requests of that page.
+    /// Returns the `Origin` that a browser sends with requests from this URL.
     public String origin() {
         return scheme + "://" + authority;
     }
 
-    /// Whether the request's `Host` is that of this address, as most proxies pass it on.
+    /// Returns whether the request's `Host` header matches this URL. Most proxies forward that
+    /// header.
     public boolean isHostOf(HttpServerRequest request) {
         String host = request.getHeader("Host");
         String defaultPort = scheme.equals("https") ? ":443" : ":80";
@@ -47,7 +48,7 @@ public record PublicUrl(String scheme, String authority) {
                 && (host.equalsIgnoreCase(authority) || host.equalsIgnoreCase(authority + defaultPort));
     }
 
-    /// Whether a browser sent the request from there, as far as its headers tell.
+    /// Returns whether the headers indicate that a browser sent the request from this URL.
     public boolean isOriginOf(HttpServerRequest request) {
         String origin = request.getHeader("Origin");
         return origin == null ? isHostOf(request) : origin.equals(origin());

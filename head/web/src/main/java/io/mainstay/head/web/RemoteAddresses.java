@@ -9,12 +9,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 
-/// Where a request comes from, as the JDK says it: [io.mainstay.head.base.GuestRule] knows no Vert.x.
+/// Converts a request's remote address to the JDK type, because [io.mainstay.head.base.GuestRule]
+/// does not depend on Vert.x.
 public final class RemoteAddresses {
 
     private RemoteAddresses() {}
 
-    /// The sender's address and port; `null` if the request did not come over a network.
+    /// Returns the client's address and port, or `null` if the request did not come over a network.
     public static java.net.@Nullable SocketAddress of(HttpServerRequest request) {
         return of(request.remoteAddress());
     }
@@ -24,7 +25,7 @@ public final class RemoteAddresses {
             return null;
         }
         try {
-            // An IP address in text: nothing is looked up.
+            // The string is an IP literal, so there is no DNS lookup.
             return new InetSocketAddress(
                     InetAddress.getByName(remote.hostAddress()), remote.port());
         } catch (UnknownHostException noAddress) {

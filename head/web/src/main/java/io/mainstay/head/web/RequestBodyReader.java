@@ -9,18 +9,19 @@ import io.vertx.core.http.HttpVersion;
 
 import org.jspecify.annotations.Nullable;
 
-/// Collects the body of a request within a limit and undoes `Content-Encoding: gzip`.
+/// Reads a request body up to a size limit and decodes `Content-Encoding: gzip`.
 ///
-/// A declared length beyond the limit is refused before a byte is read, a streamed one at the byte that is too much; both with 413. An encoding
-/// other than gzip gets 415, a broken one 400, one that takes longer than 30 s 408. Nothing is allocated from a length that was only declared.
+/// A body above the limit gets 413: before any byte is read if its length is declared, otherwise at
+/// the first excess byte. An encoding other than gzip gets 415, corrupt gzip gets 400, and a body
+/// that takes more than 30 s gets 408. No memory is allocated based on a declared length.
 public final class RequestBodyReader {
 
-    /// A whole body must come within this time.
+    /// The time within which the whole body must arrive.
     private static final long BODY_TIMEOUT_MS = 30_000;
 
     private RequestBodyReader() {}
 
-    /// Calls `onBody` with the body on the request's event loop, or answers the request itself.
+    /// Passes the body to `onBody` on the request's event loop, or sends an error response.
     public static void read(HttpServerRequest request, int maxBytes, Handler<byte[]> onBody) {
         long declared = declaredLength(request);
         if (declared > maxBytes) {
@@ -37,7 +38,7 @@ public final class RequestBodyReader {
     private static long declaredLength(HttpServerRequest request) {
         String length = request.headers().get(HttpHeaders.CONTENT_LENGTH);
         if (length == null) {
-            // In HTTP/2 nothing announces a body.
+            // In HTTP/2, a body may follow without any header that declares it.
             return request.headers().contains(HttpHeaders.TRANSFER_ENCODING)
                             || request.version() == HttpVersion.HTTP_2
                     ? -1
@@ -46,8 +47,8 @@ public final class RequestBodyReader {
         try {
             return Long.parseLong(length.strip());
         } catch (NumberFormatException malformed) {
-            // The codec refuses such a request by itself; if it should not, the stream's limit
-            // still holds.
+            // The HTTP decoder already rejects such a request. If it did not, the limit on streamed
+            // bodies would still apply.
             return -1;
         }
     }
@@ -57,7 +58,7 @@ public final class RequestBodyReader {
                 request, 413, "The request body exceeds the limit of " + maxBytes + " bytes.");
     }
 
-    /// One body under way, on one event loop.
+    /// Accumulates one body. Confined to one event loop.
     private static final class Collector {
         private final HttpServerRequest request;
         private final int maxBytes;
@@ -84,7 +85,7 @@ public final class RequestBodyReader {
             timer = vertx.setTimer(BODY_TIMEOUT_MS, late -> onTimeout());
         }
 
-        /// A byte now and then keeps a connection from being idle, but it does not keep it for ever.
+        /// Rejects a client that avoids the idle timeout by trickling bytes.
         private void onTimeout() {
             if (!rejected) {
                 rejected = true;

@@ -15,14 +15,15 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Ends a connection whose request line and headers do not come within a bound: a byte now and then keeps a connection from being idle,
-/// but it does not keep it for ever. The client gets 408.
+/// Responds with 408 and closes a connection whose request line and headers do not arrive in time.
+/// This stops clients that avoid the idle timeout by trickling bytes.
 ///
-/// One timer for a connection, set when a head begins and none is set: requests in a steady flow cost no timer of their own.
+/// Each connection has at most one timer, which is set when headers begin and no timer is running.
+/// A steady flow of requests therefore needs no timer per request.
 final class RequestHeaderTimeout extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHeaderTimeout.class);
 
-    /// Vert.x' name of the decoder in the pipeline of a connection.
+    /// The name of Vert.x's HTTP decoder in a connection's pipeline.
     private static final String DECODER = "httpDecoder";
 
     private static final String TIMEOUT_RESPONSE =
@@ -38,7 +39,7 @@ final class RequestHeaderTimeout extends ChannelInboundHandlerAdapter {
         this.timeoutNanos = timeout.toNanos();
     }
 
-    /// Watches a connection from its first byte on. On its event loop.
+    /// Adds the timeout to a connection before its first byte. Call on its event loop.
     static void install(ChannelPipeline pipeline, Duration timeout) {
         RequestHeaderTimeout handler = new RequestHeaderTimeout(timeout);
         pipeline.addBefore(DECODER, "head-deadline", handler);
@@ -80,7 +81,7 @@ final class RequestHeaderTimeout extends ChannelInboundHandlerAdapter {
                 .addListener(ChannelFutureListener.CLOSE);
     }
 
-    /// Behind the decoder: sees where heads and bodies end.
+    /// Runs after the decoder and detects where headers and bodies end.
     private final class DecodedMessageObserver extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {

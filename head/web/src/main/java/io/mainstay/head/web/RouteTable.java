@@ -7,21 +7,21 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Finds the call of a request. The first that fits is taken.
+/// Finds the route for a request. The first match wins.
 ///
-/// @param <R> a head's calls
+/// @param <R> the head's route type
 public record RouteTable<R extends HttpRoute>(List<R> routes) {
 
     public RouteTable {
         routes = List.copyOf(routes);
     }
 
-    /// @param parameters what stands where the route's path has names, in their order
+    /// @param parameters the values of the path parameters, in order
     public record Match<R>(R route, List<String> parameters) {}
 
-    /// `null` if there is no such call.
+    /// Returns the matching route, or `null` if there is none.
     ///
-    /// @param segments decoded, of the request: [PathSegments]
+    /// @param segments the decoded segments of the request path, see [PathSegments]
     public @Nullable Match<R> find(HttpMethod method, List<String> segments) {
         for (R route : routes) {
             List<String> parameters = route.acceptsMethod(method) ? route.match(segments) : null;
@@ -32,7 +32,7 @@ public record RouteTable<R extends HttpRoute>(List<R> routes) {
         return null;
     }
 
-    /// For the header `Allow` of a 405; empty if there is no call with that path.
+    /// Returns the `Allow` header for a 405 response; empty if no route has this path.
     public String allowedMethods(List<String> segments) {
         return routes.stream()
                 .filter(route -> route.match(segments) != null)

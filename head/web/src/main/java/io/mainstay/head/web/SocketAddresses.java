@@ -4,12 +4,12 @@ import io.vertx.core.net.SocketAddress;
 
 import org.jspecify.annotations.Nullable;
 
-/// Addresses of connections as text.
+/// Formats the socket addresses of connections.
 public final class SocketAddresses {
 
     private SocketAddresses() {}
 
-    /// The IP address; `null` if there is none any more, or none at all.
+    /// Returns the IP address, or `null` if the socket has none or no longer has one.
     public static @Nullable String ip(@Nullable SocketAddress socket) {
         return socket == null ? null : socket.hostAddress();
     }

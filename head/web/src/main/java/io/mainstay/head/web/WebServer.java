@@ -25,17 +25,19 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// One HTTP/1.1 listener, spread over the event loops it is given: a connection belongs to one of them for life.
+/// An HTTP/1.1 listener that spreads its connections over the given event loops. A connection stays
+/// on one loop for its lifetime.
 ///
-/// The handler runs on the connection's loop and must not block. If it throws, the client gets 500 without a body and the log the stack.
-/// Requests beyond the limits never reach it: 414 for the request line, 431 for the headers.
+/// The handler runs on the connection's loop and must not block. If it throws, the client gets an
+/// empty 500 response and the stack trace is logged. Requests above the limits never reach it: they
+/// get 414 for the request line, or 431 for the headers.
 public final class WebServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
     private static final long CLOSE_SECONDS = 10;
 
     private static final int FREE_PORT_ATTEMPTS = 5;
 
-    /// Characters of a stranger's text in one line of the log.
+    /// Max characters of untrusted text in one log line.
     private static final int MAX_LOGGED_CHARS = 200;
 
     private final Vertx vertx;
@@ -48,15 +50,16 @@ public final class WebServer implements AutoCloseable {
         this.port = port;
     }
 
-    /// Listens; returns when connections are taken.
+    /// Starts listening, and returns once connections are accepted.
     ///
-    /// @throws PortUnavailableException with a sentence for people; also if certificate or key cannot be used
+    /// @throws PortUnavailableException with a user-facing message, also if the certificate or key
+    ///     is unusable
     public static WebServer start(
             Vertx vertx, int loops, WebServerConfig config, Handler<HttpServerRequest> handler)
             throws PortUnavailableException {
         Handler<HttpServerRequest> safeHandler = request -> handleSafely(request, handler);
-        // Several loops share a listener by its number; only one loop alone can leave the choice to
-        // the kernel.
+        // Loops share a listener by its port number, so only a single loop can let the operating
+        // system pick the port.
         boolean pickFreePort = config.port() == 0 && loops > 1;
         for (int attempt = 1; ; attempt++) {
             int port = pickFreePort ? freePort(config) : config.port();
@@ -98,7 +101,7 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
-    /// On as many loops as [HttpEventLoops#start()] makes.
+    /// Starts listening on as many loops as [HttpEventLoops#start()] creates.
     public static WebServer start(
             Vertx vertx, WebServerConfig config, Handler<HttpServerRequest> handler)
             throws PortUnavailableException {
@@ -106,12 +109,13 @@ public final class WebServer implements AutoCloseable {
         return start(vertx, loops, config, handler);
     }
 
-    /// The port that is listened on.
+    /// Returns the bound port.
     public int port() {
         return port;
     }
 
-    /// Takes no more connections and closes those there are. Idempotent; must not be called on an event loop.
+    /// Stops accepting connections and closes the open ones. Idempotent; must not be called on an
+    /// event loop.
     @Override
     public void close() {
         if (!vertx.deploymentIDs().contains(deployment)) {
@@ -142,7 +146,8 @@ public final class WebServer implements AutoCloseable {
                         .setMaxInitialLineLength(limits.requestLineBytes())
                         .setMaxHeaderSize(limits.headerBytes())
                         .setHandle100ContinueAutomatically(true)
-                        // No head takes web sockets: each would cost every request a handler.
+                        // No head uses WebSockets, and each of these options would add a handler to
+                        // every request.
                         .setPerMessageWebSocketCompressionSupported(false)
                         .setPerFrameWebSocketCompressionSupported(false)
                         .setHttp2ClearTextEnabled(false);
@@ -166,7 +171,7 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
-    /// What the decoder refuses: 414, 431, or 400 for what is no HTTP.
+    /// Handles a request that the decoder rejected: 414, 431, or 400 for malformed HTTP.
     private static void onInvalidRequest(HttpServerRequest request) {
         if (LOG.isInfoEnabled()) {
             Throwable cause = request.decoderResult().cause();
@@ -181,13 +186,13 @@ public final class WebServer implements AutoCloseable {
         HttpServerRequest.DEFAULT_INVALID_REQUEST_HANDLER.handle(request);
     }
 
-    /// A stranger's text must not forge lines of the log, nor fill it.
+    /// Prevents untrusted text from forging log lines or flooding the log.
     private static String sanitizeForLog(String text) {
         String clean = text.replaceAll("\\p{Cntrl}", "?");
         return clean.length() <= MAX_LOGGED_CHARS ? clean : clean.substring(0, MAX_LOGGED_CHARS) + "…";
     }
 
-    /// The listener's share on one event loop.
+    /// The part of the listener that runs on one event loop.
     private static final class Listener extends AbstractVerticle {
         private final HttpServerOptions options;
         private final Duration headerTimeout;

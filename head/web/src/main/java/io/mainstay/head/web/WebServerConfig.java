@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// Where a head listens and what it takes.
+/// The address, TLS files and limits of an HTTP listener.
 ///
-/// @param head its name: the key of its port is `<head>.port`
-/// @param host address to bind
-/// @param port 0 to 65535; 0 takes a free one
-/// @param certificate PEM file with the certificate chain; TLS is spoken if it and `key` are given, never with one alone
+/// @param head the head's name, as in the key `<head>.port`
+/// @param host the address to bind
+/// @param port 0 to 65535; 0 picks a free port
+/// @param certificate PEM file with the certificate chain; set both this and `key` for TLS, or
+///     neither
 /// @param key PEM file with the private key (PKCS #8)
 /// @param limits see [WebLimits]
 public record WebServerConfig(
@@ -28,7 +29,7 @@ public record WebServerConfig(
         @Nullable Path key,
         WebLimits limits) {
 
-    /// A key of the node, for the heads whose requests are small.
+    /// The node-wide body limit, for heads whose requests are small.
     public static final Setting BODY_MAX_BYTES =
             Setting.number(
                     "http.body-max-bytes",
@@ -46,12 +47,12 @@ public record WebServerConfig(
                 head);
     }
 
-    /// One of a node's ports, with the node's limit of bodies.
+    /// Configures one of the node's ports with the node-wide body limit.
     public static WebServerConfig of(HeadContext context, HeadPort port) {
         return of(context, port, context.settings().intValue(BODY_MAX_BYTES.key()));
     }
 
-    /// One of a node's ports, with a limit of its own.
+    /// Configures one of the node's ports with its own body limit.
     public static WebServerConfig of(HeadContext context, HeadPort port, int bodyBytes) {
         TlsKeyFiles tls = context.tls();
         return new WebServerConfig(
@@ -63,14 +64,14 @@ public record WebServerConfig(
                 WebLimits.defaults().withBodyBytes(bodyBytes));
     }
 
-    /// What a server with this configuration listens on.
+    /// Returns the endpoint of a server with this configuration.
     ///
-    /// @param boundPort the port that it got
+    /// @param boundPort the port that the server actually bound
     public Endpoint endpoint(int boundPort) {
         return new Endpoint(head, isTls() ? "https" : "http", host, boundPort);
     }
 
-    /// Without TLS, with the usual limits.
+    /// Returns a configuration without TLS and with the default limits.
     public static WebServerConfig plain(String head, String host, int port) {
         return new WebServerConfig(head, host, port, null, null, WebLimits.defaults());
     }
@@ -79,12 +80,11 @@ public record WebServerConfig(
         return certificate != null;
     }
 
-    /// @param requestLineBytes method, path and query
-    /// @param headerBytes all headers together
-    /// @param bodyBytes a body as sent, and again after decompression
-    /// @param headerTimeout request line and headers must be whole within this after their first
-    ///     byte
-    /// @param idleTimeout a connection without a byte for so long is closed
+    /// @param requestLineBytes the max size of method, path and query
+    /// @param headerBytes the max size of all headers together
+    /// @param bodyBytes the max size of a body, both as sent and after decompression
+    /// @param headerTimeout the max time from the first byte to the end of the headers
+    /// @param idleTimeout a connection without traffic for this long is closed
     public record WebLimits(
             int requestLineBytes, int headerBytes, int bodyBytes, Duration headerTimeout, Duration idleTimeout) {
 

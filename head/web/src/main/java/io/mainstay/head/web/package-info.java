@@ -1,7 +1,9 @@
-/// What the heads that speak HTTP share: one listener with limits and TLS, bodies, credentials.
+/// The HTTP server that the HTTP heads share: a listener with limits and TLS, body reading and
+/// authentication.
 ///
-/// A connection belongs to one event loop for life and nothing on it blocks; a head is a handler of requests that runs there. Everything that
-/// a stranger sends has a bound here, before a head sees it. Start with [WebServer].
+/// A connection stays on one event loop for its lifetime, and nothing on that loop may block. A
+/// head is a request handler that runs there. All input from untrusted clients is bounded here
+/// before a head sees it. Start with [WebServer].
 @NullMarked
 package io.mainstay.head.web;
 

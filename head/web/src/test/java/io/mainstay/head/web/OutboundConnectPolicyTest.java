@@ -10,7 +10,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/// Which addresses the rule lets through. It judges only: nothing is connected to.
+/// Tests which addresses the policy allows. No connections are made.
 class OutboundConnectPolicyTest {
 
     private static final List<Endpoint> OWN =

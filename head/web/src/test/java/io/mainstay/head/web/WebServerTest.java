@@ -200,7 +200,7 @@ class WebServerTest {
             slow.getOutputStream().write(whole, 0, 5);
             assertThat(new String(slow.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
                     .startsWith("HTTP/1.1 408 ");
-            // Older than the bound by now, but between two requests.
+            // This connection is now older than the timeout, but is between two requests.
             quick.getOutputStream().write(whole);
             assertThat(readResponse(quick)).startsWith("HTTP/1.1 204 ");
         }
@@ -281,7 +281,7 @@ class WebServerTest {
         }
     }
 
-    /// Knows one password by heart and looks another one up.
+    /// Accepts one password in the fast check and another only in the full check.
     private static final class OneUser implements Authenticator {
         @Override
         public boolean isRequired() {

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The commands of ZooKeeper's admin server that say something of a node.
+/// Implements the commands of ZooKeeper's AdminServer that report on a node.
 final class AdminServerCommands implements ZooKeeperAdminCommands {
 
     private static final List<String> NAMES =

@@ -9,17 +9,18 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/// Who a connection proved to be. On its event loop; the list itself is immutable.
+/// The authenticated identities of a connection. Confined to its event loop; the returned lists are
+/// immutable.
 final class ClientIdentities {
 
-    /// Proofs of one connection: more are refused.
+    /// Further credentials are rejected once a connection has this many identities.
     private static final int MAX_IDENTITIES = 64;
 
     private final SuperUsers superUsers;
     private List<AclIdentity> authenticated = List.of();
     private List<AclIdentity> all = List.of();
 
-    /// @param address of the client
+    /// @param address the client's IP address
     ClientIdentities(String address, SuperUsers superUsers) {
         this.superUsers = superUsers;
         add(new AclIdentity("ip", address));
@@ -55,12 +56,13 @@ final class ClientIdentities {
         return List.copyOf(more);
     }
 
-    /// Takes what a client sent to say who it is; false if the scheme is unknown or the proof is none.
+    /// Adds the identity for the credentials of an `auth` request. Returns false if the scheme is
+    /// unknown or the credentials are rejected.
     boolean authenticate(String scheme, byte[] credentials) {
         String text = new String(credentials, StandardCharsets.UTF_8);
         int colon = text.indexOf(':');
         if (!scheme.equals("digest") || all.size() >= MAX_IDENTITIES) {
-            // An address is seen, not told; saying it again does no harm.
+            // The ip identity comes from the socket, so an auth request for it is a harmless no-op.
             return scheme.equals("ip");
         }
         String user = colon < 0 ? text : text.substring(0, colon);
@@ -78,8 +80,8 @@ final class ClientIdentities {
 
     private static String hash(byte[] credentials) {
         try {
-            // What ZooKeeper's access lists hold; passwords of this node's users are kept
-            // otherwise.
+            // ZooKeeper's digest ACLs require SHA-1. The passwords of this node's users are stored
+            // differently.
             return Base64.getEncoder()
                     .encodeToString(MessageDigest.getInstance("SHA-1").digest(credentials));
         } catch (NoSuchAlgorithmException impossible) {

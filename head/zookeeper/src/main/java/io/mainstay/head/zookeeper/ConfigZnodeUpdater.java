@@ -15,10 +15,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SortedMap;
 
-/// Keeps the znode in which ZooKeeper's clients read who the servers are: a line for each node of the cluster, `server.1=host:7000:7001:participant;host:2181`. The part behind
-/// the semicolon is where clients connect; some follow it by themselves.
+/// Maintains `/zookeeper/config`, from which ZooKeeper clients read the server list. It has one
+/// line per cluster node: `server.1=host:7000:7001:participant;host:2181`. The part after the
+/// semicolon is the client address, which some clients follow automatically.
 ///
-/// The node that leads the tree writes it. Where a node was always alone it is empty, as at a ZooKeeper that is alone.
+/// The tree's leader writes the znode. It stays empty on a node that has always been standalone, as
+/// in a standalone ZooKeeper.
 final class ConfigZnodeUpdater {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfigZnodeUpdater.class);
@@ -28,7 +30,7 @@ final class ConfigZnodeUpdater {
     private final Coordination coordination;
     private final EnsembleMembers members;
 
-    /// Name of the port whose address is told; empty: none is.
+    /// The name of the port whose address is advertised; empty to advertise none.
     private final String port;
 
     ConfigZnodeUpdater(Coordination coordination, EnsembleMembers members, String port) {
@@ -37,7 +39,8 @@ final class ConfigZnodeUpdater {
         this.port = port;
     }
 
-    /// Writes what has changed. On one thread, each time that a node may have come or gone.
+    /// Rewrites the znode if the members have changed. Call from one thread, whenever a node may
+    /// have joined or left.
     void update() {
         if (coordination.mode() == Coordination.Mode.FOLLOWER) {
             return;
@@ -70,8 +73,8 @@ final class ConfigZnodeUpdater {
                 (number, node) -> {
                     String address = node.address();
                     int peerPort = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-                    // ZooKeeper has a port of its own for elections, and its clients want to see
-                    // another one.
+                    // ZooKeeper has a separate election port, and its clients expect it to differ
+                    // from the peer port.
                     int electionPort = peerPort == MAX_PORT ? peerPort - 1 : peerPort + 1;
                     lines.append("server.").append(number).append('=').append(address);
                     lines.append(':').append(electionPort).append(":participant");

@@ -8,8 +8,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// What other threads have for a connection, in the order in which it happened. Its event loop empties it: all of it when it is woken, or only what happened up to
-/// some change.
+/// An ordered queue of tasks that other threads post for a connection. The event loop runs all of
+/// them when it is woken, or only those up to a given zxid.
 final class ConnectionInbox {
 
     private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
@@ -17,10 +17,10 @@ final class ConnectionInbox {
     private final Runnable afterDrain;
     private volatile @Nullable EventLoop loop;
 
-    /// @param zxid of the change that it tells of; 0 for what may be done at any time
+    /// @param zxid the zxid of the change that the task reports, or 0 if it may run at any time
     private record Entry(long zxid, Runnable task) {}
 
-    /// @param afterDrain runs on the event loop each time when all is done
+    /// @param afterDrain runs on the event loop after each full drain
     ConnectionInbox(Runnable afterDrain) {
         this.afterDrain = afterDrain;
     }
@@ -29,7 +29,7 @@ final class ConnectionInbox {
         loop = eventLoop;
     }
 
-    /// Any thread.
+    /// Callable from any thread.
     void add(long zxid, Runnable task) {
         entries.add(new Entry(zxid, task));
         EventLoop eventLoop = loop;
@@ -43,7 +43,7 @@ final class ConnectionInbox {
         }
     }
 
-    /// Does what is here up to the first change after `zxid`. On the event loop.
+    /// Runs the queued tasks, and stops at the first one with a higher zxid. Event loop only.
     void drainUpTo(long zxid) {
         for (Entry next = entries.peek(); next != null && next.zxid <= zxid; next = entries.peek()) {
             entries.remove();

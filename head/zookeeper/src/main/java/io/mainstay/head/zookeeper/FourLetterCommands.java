@@ -10,10 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// Answers the words of four letters that operators' tools send, in ZooKeeper's form.
+/// Executes the four-letter commands that admin tools send, with ZooKeeper's output format.
 final class FourLetterCommands {
 
-    /// What a closed port tells everybody: no addresses, paths or sessions.
+    /// The commands allowed on a port that requires authentication. They reveal no addresses, paths
+    /// or sessions.
     private static final Set<String> PUBLIC_COMMANDS = Set.of("ruok", "isro", "srvr", "mntr");
 
     private static final String NOT_SERVING =
@@ -33,7 +34,7 @@ final class FourLetterCommands {
         return serverStats;
     }
 
-    /// @param authRequired whether clients have to say who they are
+    /// @param authRequired whether the port requires authentication
     String execute(String command, boolean authRequired) {
         if (authRequired && !PUBLIC_COMMANDS.contains(command)) {
             return command + " is not executed because it is not in the whitelist.\n";

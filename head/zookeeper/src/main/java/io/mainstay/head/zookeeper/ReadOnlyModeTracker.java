@@ -4,10 +4,12 @@ import io.mainstay.coordination.api.Coordination;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Whether this node has lost the others for so long that clients who said that they can live with it are served for reading only.
+/// Switches to ZooKeeper's read-only mode when this node has been partitioned for a while. In that
+/// mode it serves reads to clients that connected with `canBeReadOnly`.
 final class ReadOnlyModeTracker {
 
-    /// Of [#tick] without a leader: a new one is there sooner, as a rule.
+    /// Read-only mode starts after this many [#tick]s without a leader. An election normally takes
+    /// less.
     private static final int MAX_TICKS_WITHOUT_LEADER = 3;
 
     private final Coordination coordination;
@@ -15,7 +17,7 @@ final class ReadOnlyModeTracker {
     private final AtomicLong localSessionIds = new AtomicLong();
     private volatile boolean readOnly;
 
-    /// [#tick] alone.
+    /// Accessed only by [#tick].
     private int ticksWithoutLeader;
 
     ReadOnlyModeTracker(Coordination coordination, ZooKeeperConnectionRegistry clients) {
@@ -23,7 +25,10 @@ final class ReadOnlyModeTracker {
         this.clients = clients;
     }
 
-    /// Once a second, on one thread. Who waits for a session may be content with reading when the others are gone. When they are back, clients that only read look for a node that takes changes: this one will do.
+    /// Updates the mode. Called once a second, from one thread.
+    ///
+    /// On entering read-only mode, clients that accept it are switched to it. On leaving it,
+    /// read-only clients are disconnected so that they find a writable node, which may be this one.
     void tick() {
         ticksWithoutLeader = coordination.isServing() ? 0 : ticksWithoutLeader + 1;
         boolean wasReadOnly = readOnly;
@@ -35,12 +40,13 @@ final class ReadOnlyModeTracker {
         }
     }
 
-    /// Any thread, as all below.
+    /// Callable from any thread, as are the methods below.
     boolean isReadOnly() {
         return readOnly;
     }
 
-    /// An id for a client that has no session. No session of the tree has such a small one, and nobody else hears of it.
+    /// Returns a local id for a read-only client without a session. It is smaller than any real
+    /// session id and is unknown to other nodes.
     long nextLocalSessionId() {
         return localSessionIds.incrementAndGet();
     }

@@ -11,15 +11,17 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
-/// Answers leave in the order of their requests, as clients demand, and a read shows what its client wrote before it and nothing that it wrote after.
+/// Sends responses in request order, as ZooKeeper clients require. A read sees all earlier writes
+/// of its client and none of its later ones.
 ///
-/// So changes that follow each other are under way together; a read waits for those before it, and those behind it wait for the read. A proof of who the client is
-/// stands alone: what is behind it is asked as somebody else. On one event loop.
+/// Consecutive writes are therefore pipelined. A read waits for the writes before it, and later
+/// writes wait for the read. An authentication request runs exclusively, because it changes the
+/// identities for the requests after it. Confined to one event loop.
 final class ReplyOrder {
 
     private final ArrayDeque<PendingRequest> requests = new ArrayDeque<>();
 
-    /// Those at the end of [#requests] that have not begun.
+    /// The tail of [#requests] that has not started yet.
     private final ArrayDeque<PendingRequest> waiting = new ArrayDeque<>();
 
     private final BooleanSupplier isWritable;
@@ -27,25 +29,25 @@ final class ReplyOrder {
     private final Sender sender;
     private final Clock clock;
 
-    /// Has begun, and nothing behind it may.
+    /// The running exclusive request. No later request may start before it completes.
     private @Nullable PendingRequest exclusive;
 
     private boolean advancing;
 
-    /// Of the writes that have not begun.
+    /// Total size of the writes that have not started.
     private long waitingBytes;
 
-    /// Takes the answers in order and owns them.
+    /// Receives the responses in order and takes ownership of their buffers.
     interface Sender {
 
-        /// @param latencyNanos since the request came
+        /// @param latencyNanos the time since the request arrived
         void send(ByteBuf response, long latencyNanos);
     }
 
-    /// @param isWritable whether the client takes its answers: what is read for one that does not
-    ///     waits for [#advance]
-    /// @param mayWrite whether the tree takes a write of that size now: if not, that waits for
-    ///     [#advance], too
+    /// @param isWritable whether the client is consuming its responses; if not, reads wait for a
+    ///     later [#advance]
+    /// @param mayWrite whether the tree accepts a write of this size now; if not, the write waits
+    ///     for a later [#advance]
     ReplyOrder(Clock clock, BooleanSupplier isWritable, IntPredicate mayWrite, Sender sender) {
         this.isWritable = isWritable;
         this.mayWrite = mayWrite;
@@ -53,14 +55,14 @@ final class ReplyOrder {
         this.sender = sender;
     }
 
-    /// One request without an answer.
+    /// A request whose response has not been sent.
     static final class PendingRequest {
         private final long receivedNanos;
         private final boolean exclusive;
         private final @Nullable Supplier<ByteBuf> read;
         private final @Nullable Consumer<PendingRequest> starter;
 
-        /// Of a write; 0 of all others.
+        /// The request size of a write; 0 for other requests.
         private int bytes;
 
         private @Nullable ByteBuf reply;
@@ -77,7 +79,7 @@ final class ReplyOrder {
             this.starter = starter;
         }
 
-        /// Hands in the answer of a change; [#advance] sends it. On the event loop.
+        /// Sets the response of an asynchronous request; [#advance] sends it. Event loop only.
         void complete(ByteBuf response) {
             if (discarded) {
                 response.release();
@@ -87,7 +89,7 @@ final class ReplyOrder {
         }
     }
 
-    /// @param response called when it is the request's turn
+    /// @param response executes the read once all earlier requests have completed
     void submitRead(Supplier<ByteBuf> response) {
         if (requests.isEmpty()) {
             sender.send(response.get(), 0);
@@ -96,15 +98,15 @@ final class ReplyOrder {
         }
     }
 
-    /// @param starter called when no read is waiting before it; leads to [PendingRequest#complete]
-    ///     some time
+    /// @param starter called once no earlier read is waiting; must eventually lead to
+    ///     [PendingRequest#complete]
     void submitAsync(Consumer<PendingRequest> starter) {
         submitWrite(0, starter);
     }
 
-    /// As a change, for one that goes to the tree: it begins when that takes it.
+    /// Like [#submitAsync], for a write to the tree. It starts only when the tree has capacity.
     ///
-    /// @param bytes of its request
+    /// @param bytes the size of the request
     void submitWrite(int bytes, Consumer<PendingRequest> starter) {
         PendingRequest request = new PendingRequest(clock.nanoTime(), false, null, starter);
         request.bytes = bytes;
@@ -113,7 +115,8 @@ final class ReplyOrder {
         advance();
     }
 
-    /// As a change, but what comes before it is answered first, and nothing behind it begins before it is.
+    /// Like [#submitAsync], but the request starts after all earlier ones have completed, and later
+    /// ones wait until it completes.
     void submitExclusive(Consumer<PendingRequest> starter) {
         add(new PendingRequest(clock.nanoTime(), true, null, starter));
         advance();
@@ -124,7 +127,7 @@ final class ReplyOrder {
         waiting.add(request);
     }
 
-    /// Sends what can leave and begins what can begin.
+    /// Sends the responses that are ready and starts the requests that may start.
     void advance() {
         if (advancing) {
             return;
@@ -171,17 +174,17 @@ final class ReplyOrder {
         return true;
     }
 
-    /// Requests without an answer.
+    /// Returns the number of outstanding requests.
     int size() {
         return requests.size();
     }
 
-    /// Of the writes that have not begun.
+    /// Returns the total size of the writes that have not started.
     long waitingBytes() {
         return waitingBytes;
     }
 
-    /// Frees answers that will never leave.
+    /// Releases the responses that will never be sent.
     void discardAll() {
         for (PendingRequest request : requests) {
             request.discarded = true;

@@ -18,12 +18,13 @@ import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
-/// Who can prove who they are by SASL's DIGEST-MD5. That needs passwords in clear text, so they stand in a file of their own and are none of the node's users.
+/// The users that can authenticate with SASL DIGEST-MD5. The mechanism needs clear-text passwords,
+/// so these users are stored in their own file and are separate from the node's users.
 ///
-/// @param passwords by name
+/// @param passwords the passwords by user name
 record SaslUsers(Map<String, String> passwords) {
 
-    /// What ZooKeeper's clients take for granted.
+    /// The protocol and server names that ZooKeeper clients assume.
     private static final String PROTOCOL = "zookeeper";
 
     private static final String SERVER = "zk-sasl-md5";
@@ -34,9 +35,9 @@ record SaslUsers(Map<String, String> passwords) {
         passwords = Map.copyOf(passwords);
     }
 
-    /// Reads lines `name:password`; empty ones and those that begin with `#` are passed over.
+    /// Reads lines of the form `name:password`. Skips blank lines and lines that begin with `#`.
     ///
-    /// @throws IOException with a sentence that names the line
+    /// @throws IOException with a message that names the invalid line
     static SaslUsers read(Path file) throws IOException {
         Map<String, String> passwords = new HashMap<>();
         int lineNumber = 0;
@@ -55,7 +56,7 @@ record SaslUsers(Map<String, String> passwords) {
         return new SaslUsers(passwords);
     }
 
-    /// The server's side of one proof; `null` if nobody can make one here.
+    /// Creates the server side of one SASL exchange, or returns `null` if no users are configured.
     @Nullable SaslServer newServer() throws SaslException {
         return passwords.isEmpty()
                 ? null
@@ -71,7 +72,7 @@ record SaslUsers(Map<String, String> passwords) {
                     request.setName(name);
                 }
                 case PasswordCallback request -> {
-                    // Without one the mechanism refuses.
+                    // If no password is set, the mechanism rejects the client.
                     String password = passwords.get(name);
                     if (password != null) {
                         request.setPassword(password.toCharArray());

@@ -6,7 +6,8 @@ import io.mainstay.coordination.api.SessionOutcome;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gets a client its session: a new one, or its own on another connection. On the connection's event loop.
+/// Handles a client's connect request: opens a new session or reattaches an existing one. Confined
+/// to the connection's event loop.
 final class SessionHandshake {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionHandshake.class);
@@ -16,7 +17,7 @@ final class SessionHandshake {
     private final ReadOnlyModeTracker readOnlyMode;
     private final ZooKeeperConnectRequest request;
 
-    /// It has its answer: what comes of earlier questions is too late.
+    /// Set once the client has a response. Later results of earlier calls are then ignored.
     private boolean responded;
 
     SessionHandshake(ZooKeeperConnection connection, ZooKeeperHead head, ZooKeeperConnectRequest request) {
@@ -26,7 +27,8 @@ final class SessionHandshake {
         this.request = request;
     }
 
-    /// A client that saw more than this node shows comes from one that knew more, perhaps from a leader that is gone: it waits until this node has caught up.
+    /// Starts the handshake. A client that has seen a newer zxid than this node has applied,
+    /// perhaps on a failed leader, waits until this node has caught up.
     void start() {
         if (request.canBeReadOnly() && readOnlyMode.isReadOnly()) {
             acceptReadOnly();
@@ -38,7 +40,8 @@ final class SessionHandshake {
         }
     }
 
-    /// Who can live with that reads here: who has its session comes again for it.
+    /// Switches a client that accepts read-only mode to it. A client that already has its session
+    /// is disconnected, so that it reconnects read-only.
     void onReadOnlyMode() {
         if (!request.canBeReadOnly() || responded || !connection.isOpen()) {
             return;
@@ -57,7 +60,7 @@ final class SessionHandshake {
         if (request.lastZxidSeen() > coordination.tree().zxid()) {
             reject();
         } else if (connection.isOpen()) {
-            // Who went elsewhere meanwhile has its session there.
+            // Only if still connected: a client that has left may have its session on another node.
             openOrAttach();
         }
     }
@@ -74,7 +77,7 @@ final class SessionHandshake {
         connection.close();
     }
 
-    /// The client keeps the session that it has, for when the others are back.
+    /// Accepts the client as read-only. It keeps its existing session for when the partition heals.
     private void acceptReadOnly() {
         long existingSession = request.session();
         if (coordination.hasFailed()

@@ -6,7 +6,7 @@ import java.util.Set;
 ///
 /// @param digest `user:hash` of the super user of the scheme `digest`; empty if there is none
 /// @param sasl names of SASL users
-/// @param skipAcl ZooKeeper's `skipACL`
+/// @param skipAcl whether every client is a super user, as with ZooKeeper's `skipACL`
 record SuperUsers(String digest, Set<String> sasl, boolean skipAcl) {
 
     static final SuperUsers NONE = new SuperUsers("", Set.of(), false);

@@ -3,12 +3,12 @@ package io.mainstay.head.zookeeper;
 import io.mainstay.coordination.watch.WatchEvent;
 import io.netty.buffer.ByteBuf;
 
-/// Frames that tell of changes.
+/// Encodes watch notifications as frames.
 final class WatchEventEncoder {
 
     private static final int EVENT_XID = -1;
 
-    /// "Connected": the only state in which a server tells anything.
+    /// ZooKeeper's `SyncConnected`, the only state that a server sends in an event.
     private static final int SYNC_CONNECTED = 3;
 
     private WatchEventEncoder() {}

@@ -91,7 +91,8 @@ final class ZnodeAnnouncer implements AddressAnnouncer {
             }
         }
         if (existing != null) {
-            // It belongs to an earlier process of this node, and would go with that session.
+            // The znode belongs to an earlier process of this node and would be deleted with that
+            // session.
             changes.add(new ZnodeChange.Delete(path, -1));
         }
         changes.add(new ZnodeChange.Create(path, new byte[0], OPEN, CreateMode.EPHEMERAL, 0));

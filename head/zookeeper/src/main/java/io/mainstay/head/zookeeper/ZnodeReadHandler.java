@@ -24,12 +24,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Requests that only look. Each is decoded at once and answered when its turn comes, from one tree.
+/// Handles read requests. Each is decoded immediately and executed later in request order, against
+/// one version of the tree.
 final class ZnodeReadHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZnodeReadHandler.class);
 
-    /// Above the largest znode. A small request can name one znode thousands of times.
+    /// Max size of a multi-read response, above the largest znode. A small request can name one
+    /// znode thousands of times.
     private static final int MAX_MULTI_READ_BYTES = 40 << 20;
 
     private final WatchManager watches;
@@ -37,8 +39,8 @@ final class ZnodeReadHandler {
     private final ZooKeeperReplyEncoder replies;
     private final Supplier<List<AclIdentity>> identities;
 
-    /// @param watcher whose watches are set
-    /// @param identities the client proved to be
+    /// @param watcher the owner of the watches that reads set
+    /// @param identities the client's authenticated identities
     ZnodeReadHandler(WatchManager watches, ZnodeWatcher watcher, ZooKeeperReplyEncoder replies, Supplier<List<AclIdentity>> identities) {
         this.watches = watches;
         this.watcher = watcher;
@@ -46,10 +48,11 @@ final class ZnodeReadHandler {
         this.identities = identities;
     }
 
-    /// One look at a znode: what it needs and what it writes.
+    /// A read of one znode: the required permissions and the encoder of its result.
     private record ReadOperation(int permissions, Consumer<JuteWriter> encoder) {}
 
-    /// The answer to a request, made when it is called; `null` if this is none that only looks.
+    /// Decodes a read request and returns a supplier that executes it. Returns `null` if `type` is
+    /// not a read.
     @Nullable Supplier<ByteBuf> decode(int xid, int type, JuteReader in)
             throws MalformedRecordException {
         return switch (type) {
@@ -116,7 +119,7 @@ final class ZnodeReadHandler {
         };
     }
 
-    /// Only who may change an access list sees the hashes in it.
+    /// Hides the password hashes from clients without the ADMIN permission.
     private List<Acl> redactAcl(ZnodeAcl access) {
         if (access.allows(Acl.ADMIN, identities.get())) {
             return access.entries();
@@ -135,7 +138,7 @@ final class ZnodeReadHandler {
         return redacted;
     }
 
-    /// One part of a request that reads several znodes at one moment.
+    /// One operation of a multi-read, which reads several znodes atomically.
     private record MultiReadOp(int type, String path) {}
 
     private static List<MultiReadOp> decodeMultiRead(JuteReader in) throws MalformedRecordException {

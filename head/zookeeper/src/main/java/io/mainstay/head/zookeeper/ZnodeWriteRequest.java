@@ -15,13 +15,13 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Requests that change something, and the answers to them.
+/// A decoded write request, single or multi. Also encodes its response.
 ///
-/// @param type number of the request
-/// @param opCodes number of each change on the wire, which says what its answer has
+/// @param type the request's opcode
+/// @param opCodes the opcode of each change, which determines the format of its result
 record ZnodeWriteRequest(int type, List<Integer> opCodes, List<ZnodeChange> changes) {
 
-    /// By the flags of a request, which are numbers from 0.
+    /// The create modes, indexed by the flags of a create request.
     private static final CreateMode[] MODES = {
         CreateMode.PERSISTENT,
         CreateMode.EPHEMERAL,
@@ -94,7 +94,7 @@ record ZnodeWriteRequest(int type, List<Integer> opCodes, List<ZnodeChange> chan
         };
     }
 
-    /// Whether the client is to lose its connection in place of an answer.
+    /// Returns whether the connection must be closed instead of sending a response.
     static boolean closesConnection(WriteOutcome outcome) {
         return outcome.results().size() == 1
                 && outcome.results().getFirst() instanceof ZnodeChangeResult.Failed failed
@@ -126,7 +126,8 @@ record ZnodeWriteRequest(int type, List<Integer> opCodes, List<ZnodeChange> chan
         }
     }
 
-    /// Changes before the one that failed are told as good, those after it as not tried.
+    /// After a failure, the changes before the failed one are reported as OK, and those after it as
+    /// not attempted.
     private void encodeMulti(JuteWriter out, List<ZnodeChangeResult> results) {
         boolean failedBefore = false;
         boolean anyFailed = results.stream().anyMatch(ZnodeChangeResult.Failed.class::isInstance);

@@ -21,7 +21,8 @@ import javax.net.ssl.SSLSession;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
-/// How a client proves who it is: by name and password, by SASL, by its certificate. On its event loop.
+/// Authenticates a connection by user name and password, SASL or client certificate. Confined to
+/// the connection's event loop.
 final class ZooKeeperAuthentication {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperAuthentication.class);
@@ -52,7 +53,7 @@ final class ZooKeeperAuthentication {
         return authorizer;
     }
 
-    /// The client came over TLS, perhaps with a certificate.
+    /// Adds the `x509` identity if the client presented a certificate.
     void onTlsHandshake(SSLSession tls) {
         try {
             if (tls.getPeerCertificates()[0] instanceof X509Certificate certificate) {
@@ -63,7 +64,7 @@ final class ZooKeeperAuthentication {
         }
     }
 
-    /// A scheme and what proves it.
+    /// Handles an `auth` request, which has a scheme and credentials.
     void handleAuth(int xid, JuteReader in) throws MalformedRecordException {
         in.readInt();
         String scheme = in.readString();
@@ -98,14 +99,16 @@ final class ZooKeeperAuthentication {
         }
     }
 
-    /// A pair that is no user's may still be one that access lists name, and clients show all they have in any order: so it is taken and opens nothing.
+    /// Adds the digest identity even if the credentials match no user of the node: ACLs may still
+    /// name it, and clients send all their credentials in any order. Such credentials do not log
+    /// the client in.
     private boolean onAuthResult(AuthResult result, byte[] authData) {
         switch (result) {
             case AuthResult.Granted(var principal) -> authorizer.logIn(principal);
             case AuthResult.Denied _ ->
                     LOG.info("Digest credentials from {} match no user", connection);
             case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ -> {
-                // It asks again with its next connection.
+                // The client authenticates again when it reconnects.
                 connection.close();
             }
         }
@@ -122,7 +125,7 @@ final class ZooKeeperAuthentication {
         }
     }
 
-    /// One step of SASL.
+    /// Handles one step of a SASL exchange.
     void handleSasl(int xid, JuteReader in) throws MalformedRecordException {
         byte[] sent = in.readBuffer();
         byte[] token = sent == null ? new byte[0] : sent;

@@ -5,8 +5,9 @@ import io.mainstay.head.base.ClientPrincipal;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a connection may do as a user of the node. While the port is open that is everything, and access lists of znodes decide; on a closed one a client shows the
-/// name and password of a user with the scheme `digest` first. On its event loop.
+/// Checks a connection's role as a user of the node. If the port does not require authentication,
+/// everything is allowed and only znode ACLs apply. Otherwise the client must first send a user's
+/// name and password with the `digest` scheme. Confined to the connection's event loop.
 final class ZooKeeperAuthorizer {
 
     private final Authenticator authenticator;

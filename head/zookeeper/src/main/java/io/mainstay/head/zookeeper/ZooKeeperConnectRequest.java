@@ -5,14 +5,15 @@ import io.mainstay.head.zookeeper.wire.JuteReader;
 import io.mainstay.head.zookeeper.wire.MalformedRecordException;
 import io.netty.buffer.ByteBuf;
 
-/// The first record of a client.
+/// The first record that a client sends, ZooKeeper's `ConnectRequest`. Also encodes the response.
 ///
-/// @param lastZxidSeen the last change that it knows: who shows it something older would turn back
-///     its time
-/// @param timeoutMs that it wants
-/// @param session 0: a new one
-/// @param hasReadOnlyField whether its record has that field; the answer has it then, too
-/// @param canBeReadOnly whether it can live with a node that takes no changes
+/// @param lastZxidSeen the last change that the client has seen; it must never be served an older
+///     tree
+/// @param timeoutMs the requested session timeout
+/// @param session 0 to open a new session
+/// @param hasReadOnlyField whether the record has the read-only field; if so, the response has it
+///     too
+/// @param canBeReadOnly whether the client accepts a node in read-only mode
 record ZooKeeperConnectRequest(
         long lastZxidSeen,
         int timeoutMs,
@@ -40,12 +41,12 @@ record ZooKeeperConnectRequest(
                 hasReadOnlyField && in.readBool());
     }
 
-    /// @param readOnly whether the node takes no changes
+    /// @param readOnly whether the node is in read-only mode
     ByteBuf encodeResponse(SessionOutcome.Open open, boolean readOnly, ZooKeeperReplyEncoder replies) {
         return encodeResponse(open.timeoutMs(), open.session(), open.password(), readOnly, replies);
     }
 
-    /// The session is over; the client makes a new one.
+    /// Encodes the response for an expired session, after which the client opens a new one.
     ByteBuf encodeExpired(ZooKeeperReplyEncoder replies) {
         return encodeResponse(0, 0, new byte[PASSWORD_BYTES], false, replies);
     }

@@ -34,33 +34,34 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
-/// One client: first its handshake, then its requests. On its event loop but for [#onEvent],
-/// [#execute] and [#onSessionLost].
+/// One ZooKeeper client connection: handles the handshake, then the requests. Confined to its event
+/// loop, except for [#onEvent], [#execute] and [#onSessionLost].
 ///
-/// What other threads have for it (events of watches, outcomes of changes) waits in one inbox in
-/// the order in which it happened. Before an answer leaves the client is told of all changes up to
-/// the tree that the answer shows, and of none after it: its watch begins for it with the answer.
+/// Watch events and write results from other threads are queued in order in one inbox. Before a
+/// response is sent, the client receives the events of all changes up to the response's zxid, and
+/// none of later changes. The client registers a watch only when it receives the response.
 final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         implements TcpConnection, ZnodeWatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperConnection.class);
 
-    /// Requests without an answer: beyond it nothing is read from the client.
+    /// Reading from the socket pauses at this many outstanding requests.
     private static final int MAX_OUTSTANDING_REQUESTS = 1_000;
 
-    /// The same for bytes of changes that wait to begin.
+    /// Reading also pauses above this many bytes of writes that have not started.
     private static final int MAX_WAITING_BYTES = 64 << 10;
 
-    /// Events and answers that a client does not read; it is cut off beyond that.
+    /// Max size of events and responses that the client has not read. Above it, the client is
+    /// disconnected.
     private static final long MAX_UNREAD_BYTES = 16L << 20;
 
-    /// Frames that a client may send behind its handshake, before it has a session.
+    /// Max frames that a client may send after its connect request, before it has a session.
     private static final int MAX_FRAMES_BEFORE_SESSION = 10_000;
 
     private final ZooKeeperHead head;
     private final ConnectionInbox inbox = new ConnectionInbox(this::onInboxDrained);
 
-    /// Frames that came and wait: for the session, or until the client has taken the answers before theirs.
+    /// Received frames that wait for the session, or for the client to read earlier responses.
     private final ArrayDeque<Object> backlog = new ArrayDeque<>();
 
     private final ZooKeeperConnectionStats stats = new ZooKeeperConnectionStats();
@@ -85,7 +86,8 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     /// against [#MAX_UNREAD_BYTES]: one listing may exceed that although its client reads.
     private int largestUnreadBytes;
 
-    /// Of the last answer. Clients tell it to the next node, so it never goes back.
+    /// The zxid of the last response. The client sends it to the next node on reconnect, so it must
+    /// never decrease.
     private long lastSentZxid;
 
     ZooKeeperConnection(ZooKeeperHead head) {
@@ -136,7 +138,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /// From here on the client changes nothing.
+    /// Rejects the client's writes from now on.
     void setReadOnly() {
         readOnly = true;
     }
@@ -145,7 +147,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         return readOnly;
     }
 
-    /// The client will get nothing else for now. Any thread.
+    /// Called when the node enters read-only mode. Callable from any thread.
     void onReadOnlyModeEntered() {
         execute(
                 () -> {
@@ -156,7 +158,8 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
                 });
     }
 
-    /// The client can have more than that from here on. Any thread.
+    /// Disconnects a read-only client, so that it can get a writable session. Callable from any
+    /// thread.
     void onReadOnlyModeLeft() {
         execute(
                 () -> {
@@ -166,7 +169,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
                 });
     }
 
-    /// Whether the client is still there.
+    /// Returns whether the client is still connected.
     boolean isOpen() {
         return channel().isActive();
     }
@@ -195,13 +198,13 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         return Check.present(session, "The connection has no session yet");
     }
 
-    /// 0: it has none. Any thread.
+    /// Returns the session id, or 0 without a session. Callable from any thread.
     long sessionId() {
         SessionOutcome.Open open = session;
         return open == null ? 0 : open.session();
     }
 
-    /// 0: it has no session. Any thread.
+    /// Returns the session timeout, or 0 without a session. Callable from any thread.
     int sessionTimeoutMs() {
         SessionOutcome.Open open = session;
         return open == null ? 0 : open.timeoutMs();
@@ -211,12 +214,12 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         return stats;
     }
 
-    /// Unix time.
+    /// Returns the Unix time at which the client connected.
     long connectedAtMs() {
         return connectedAtMs;
     }
 
-    /// Address and port of the client, as `/127.0.0.1:50123`. Any thread.
+    /// Returns the client's address and port, such as `/127.0.0.1:50123`. Callable from any thread.
     String remoteAddress() {
         Channel open = channel;
         return open == null ? "" : String.valueOf(open.remoteAddress());
@@ -242,7 +245,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         if (session == null && backlog.size() > MAX_FRAMES_BEFORE_SESSION) {
             close();
         } else if (order.waitingBytes() > MAX_WAITING_BYTES) {
-            // Not only when all is read that has come.
+            // Pause reading now, without waiting for channelReadComplete.
             updateAutoRead();
         }
     }
@@ -306,9 +309,9 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         return present;
     }
 
-    /// The client has its session.
+    /// Completes the handshake.
     ///
-    /// @param response to its handshake
+    /// @param response the connect response
     void onSessionEstablished(SessionOutcome.Open open, ByteBuf response) {
         session = open;
         lastSentZxid = open.zxid();
@@ -321,7 +324,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         processBacklog();
     }
 
-    /// Runs `task` on the event loop, after what was called before. Any thread.
+    /// Runs `task` on the event loop, after the tasks queued earlier. Callable from any thread.
     void execute(Runnable task) {
         inbox.add(0, task);
     }
@@ -342,7 +345,8 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         inbox.add(event.zxid(), () -> sendEvent(event));
     }
 
-    /// Clients read again when they hear of a change, and it may be the last one for long: they must find it.
+    /// Sends a watch event. Clients read again after an event, and no further event may come for a
+    /// long time, so that read must see the change.
     private void sendEvent(WatchEvent event) {
         head.coordination().watches().markNotified(event.zxid());
         if (event.acl().allows(Acl.READ, authentication().identities())) {
@@ -350,11 +354,11 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /// Sends an answer, after what happened before it.
+    /// Sends a response, preceded by the events of earlier changes.
     void send(ByteBuf response, long latencyNanos) {
         long zxid = ZooKeeperReplyEncoder.zxid(response);
         if (zxid == ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME) {
-            // A change whose answer is still to come may be older than the tree is.
+            // A write whose response is still pending may have a lower zxid than the tree.
             zxid = order.size() == 0 ? head.coordination().tree().zxid() : lastSentZxid;
             ZooKeeperReplyEncoder.setZxid(response, zxid);
         }
@@ -376,14 +380,14 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
             return;
         }
         frame.release();
-        // A channel that is closed has no room either.
+        // A closed channel is also unwritable, and needs no warning.
         if (open.isActive()) {
             LOG.warn("Disconnecting {}: it is not reading its responses and watch events", this);
             close();
         }
     }
 
-    /// Sends the last answer and closes when it has left.
+    /// Sends a final response and closes the connection after it is written.
     void sendAndClose(ByteBuf response) {
         closing = true;
         channel().writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
@@ -406,7 +410,8 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         context.fireChannelWritabilityChanged();
     }
 
-    /// Reads on, or not while the client has too much without an answer or does not take it.
+    /// Pauses reading while the client has too many outstanding requests or does not read its
+    /// responses, and resumes it otherwise.
     private void updateAutoRead() {
         Channel open = channel();
         stats.outstanding(order.size());
@@ -445,12 +450,13 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         context.close();
     }
 
-    /// The client ends its session: it gets an answer to that before its connection ends.
+    /// Marks the session as being closed by its client, so that the connection stays open until the
+    /// response is sent.
     void markClosing() {
         closing = true;
     }
 
-    /// The session is over or elsewhere. Any thread.
+    /// Closes the connection because its session has ended or moved. Callable from any thread.
     void onSessionLost() {
         execute(
                 () -> {

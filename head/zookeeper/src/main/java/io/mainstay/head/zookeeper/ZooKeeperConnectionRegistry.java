@@ -6,25 +6,24 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The connections of this node. Thread-safe.
+/// Tracks this node's ZooKeeper connections by session and by client address. Thread-safe.
 final class ZooKeeperConnectionRegistry {
 
     private final int maxPerAddress;
     private final Map<ZooKeeperConnection, Boolean> open = new ConcurrentHashMap<>();
     private final Map<Long, ZooKeeperConnection> bySession = new ConcurrentHashMap<>();
 
-    /// Connections of each address. Guarded by this, as is what follows.
+    /// The number of connections per address. Guarded by this object, as is the next field.
     private final Map<String, Integer> byAddress = new HashMap<>();
 
-    /// Of connections that are gone.
     private final ZooKeeperConnectionStats closedConnectionStats = new ZooKeeperConnectionStats();
 
-    /// @param maxPerAddress connections
+    /// @param maxPerAddress the max number of connections from one address
     ZooKeeperConnectionRegistry(int maxPerAddress) {
         this.maxPerAddress = maxPerAddress;
     }
 
-    /// A connection begins; false if its address has too many.
+    /// Registers a new connection. Returns false if its address has too many.
     synchronized boolean register(ZooKeeperConnection connection, String address) {
         open.put(connection, true);
         return byAddress.merge(address, 1, Integer::sum) <= maxPerAddress;
@@ -38,7 +37,7 @@ final class ZooKeeperConnectionRegistry {
         }
     }
 
-    /// A session has one connection: the one before is closed.
+    /// Binds a session to a connection and closes its previous connection.
     void bindSession(long session, ZooKeeperConnection connection) {
         ZooKeeperConnection previous = bySession.put(session, connection);
         if (previous != null && previous != connection) {
@@ -50,7 +49,8 @@ final class ZooKeeperConnectionRegistry {
         bySession.remove(session, connection);
     }
 
-    /// A session has ended: its client learns of it when it comes back.
+    /// Closes the connection of an ended session. The client learns of the expiry when it
+    /// reconnects.
     void onSessionEnded(long session) {
         ZooKeeperConnection connection = bySession.get(session);
         if (connection != null) {
@@ -58,13 +58,14 @@ final class ZooKeeperConnectionRegistry {
         }
     }
 
-    /// Address of who has a session here; empty: nobody.
+    /// Returns the address of the session's client, or an empty string if it is not connected to
+    /// this node.
     String address(long session) {
         ZooKeeperConnection connection = bySession.get(session);
         return connection == null ? "" : connection.remoteAddress().replace("/", "");
     }
 
-    /// Whether they have a session or not.
+    /// Returns all connections, with or without a session.
     Collection<ZooKeeperConnection> all() {
         return Collections.unmodifiableSet(open.keySet());
     }
@@ -73,7 +74,7 @@ final class ZooKeeperConnectionRegistry {
         return open.size();
     }
 
-    /// Of all connections there were.
+    /// Returns the sum over all open and closed connections.
     synchronized ZooKeeperConnectionStats totalStats() {
         ZooKeeperConnectionStats sum = new ZooKeeperConnectionStats();
         sum.add(closedConnectionStats);

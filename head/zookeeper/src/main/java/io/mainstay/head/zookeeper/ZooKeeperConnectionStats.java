@@ -2,7 +2,8 @@ package io.mainstay.head.zookeeper;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// What one connection counts, or all of them together. Written by one thread, the connection's event loop; read by anybody, perhaps a moment late.
+/// Packet counts and latencies of one connection, or the sum over all connections. Only the
+/// connection's event loop writes them. Any thread may read them and may see slightly stale values.
 final class ZooKeeperConnectionStats {
 
     private static final int RECEIVED = 0;
@@ -28,7 +29,8 @@ final class ZooKeeperConnectionStats {
         values.setOpaque(index, values.getPlain(index) + delta);
     }
 
-    /// A request came; `xid` is below 0 for those that clients make by themselves.
+    /// Records a request. `xid` is negative for the client library's internal requests, such as
+    /// pings.
     void received(int type, int xid) {
         add(RECEIVED, 1);
         values.setOpaque(LAST_TYPE, type);
@@ -41,7 +43,7 @@ final class ZooKeeperConnectionStats {
         add(SENT, 1);
     }
 
-    /// @param latencyMs since the request came
+    /// @param latencyMs the time since the request arrived
     void recordResponse(long zxid, long latencyMs, long atMs) {
         if (get(RESPONSES) == 0 || latencyMs < get(LATENCY_MIN)) {
             values.setOpaque(LATENCY_MIN, latencyMs);
@@ -58,7 +60,7 @@ final class ZooKeeperConnectionStats {
         values.setOpaque(OUTSTANDING, requests);
     }
 
-    /// Adds what another connection counted, its last request apart.
+    /// Adds the stats of another connection, except those of its last request.
     void add(ZooKeeperConnectionStats other) {
         if (other.get(RESPONSES) > 0) {
             long min = other.get(LATENCY_MIN);
@@ -72,7 +74,7 @@ final class ZooKeeperConnectionStats {
         values.setOpaque(LATENCY_MAX, Math.max(other.get(LATENCY_MAX), get(LATENCY_MAX)));
     }
 
-    /// Begins anew; what is counted at the same moment may stay.
+    /// Resets the stats. A concurrent update may survive the reset.
     void reset() {
         for (int index = 0; index < values.length(); index++) {
             if (index != OUTSTANDING) {
@@ -85,12 +87,12 @@ final class ZooKeeperConnectionStats {
         return get(RECEIVED);
     }
 
-    /// Answers and events.
+    /// Returns the number of responses and watch events sent.
     long sentFrames() {
         return get(SENT);
     }
 
-    /// Requests without an answer.
+    /// Returns the number of outstanding requests.
     long outstanding() {
         return get(OUTSTANDING);
     }
@@ -123,7 +125,7 @@ final class ZooKeeperConnectionStats {
         return get(LAST_ZXID);
     }
 
-    /// Unix time of the last answer.
+    /// Returns the Unix time of the last response.
     long lastResponseTimeMs() {
         return get(LAST_AT);
     }

@@ -4,9 +4,9 @@ import io.mainstay.coordination.api.Coordination;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.platform.Clock;
 
-/// What all connections of the head share.
+/// The state that all ZooKeeper connections to one tree share.
 ///
-/// @param authenticator who a client of a closed port is
+/// @param authenticator authenticates clients if the port requires it
 record ZooKeeperHead(
         Coordination coordination,
         ZooKeeperConnectionRegistry connections,

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// ZooKeeper's client protocol, as a part of the node.
+/// Declares the ports and settings of the ZooKeeper head, and starts it.
 public final class ZooKeeperHeadFactory implements HeadFactory {
 
     private static final HeadPort PLAIN =
@@ -39,7 +39,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
     private static final HeadPort TLS =
             new HeadPort("zookeeper-tls", 2281, "ZooKeeper's client protocol over TLS", true);
 
-    /// How often is looked whether other nodes came or went.
+    /// The interval between checks for membership changes and partitions.
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
     private static final String MAX_CONNECTIONS = "zookeeper.max-connections";
@@ -167,7 +167,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
         SaslUsers saslUsers = saslFile == null ? SaslUsers.NONE : SaslUsers.read(saslFile);
         ZooKeeperHead base = createHead(context, trees, CoordinationTrees.DEFAULT_TREE, saslUsers);
         context.services().register(ZooKeeperAdminCommands.class, new AdminServerCommands(base.fourLetterCommands().serverStats()));
-        // A client that is silent for longer than any session has none.
+        // A client that is idle for longer than the max session timeout has no session.
         Duration idle = Duration.ofMillis(2L * base.coordination().limits().maxSessionMs());
         TcpServer<ZooKeeperConnection> server =
                 new TcpServer<>(
@@ -201,7 +201,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
             server.close();
             throw e;
         }
-        // Clients that follow the addresses would leave TLS.
+        // With TLS, advertise no address: clients that follow it would switch to plain TCP.
         String advertisedPort = TLS.isEnabled(values) ? "" : PLAIN.id();
         ConfigZnodeUpdater config =
                 new ConfigZnodeUpdater(
@@ -226,7 +226,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
         return server.listen(port, () -> new ZooKeeperConnection(head));
     }
 
-    /// The same port, with another number and for another tree.
+    /// Returns a copy of the port with another port number, for another tree.
     private static TcpPort portForTree(TcpPort base, int tree, int port) {
         return new TcpPort(
                 base.id() + "-tree-" + tree, base.scheme(), base.host(), port, base.tls());

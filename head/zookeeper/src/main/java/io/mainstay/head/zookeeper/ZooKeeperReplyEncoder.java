@@ -6,12 +6,13 @@ import io.netty.buffer.ByteBufAllocator;
 
 import java.util.function.Consumer;
 
-/// Makes frames of answers: length (4), xid (4), zxid (8), error (4), record.
+/// Encodes response frames: length (4), xid (4), zxid (8), error (4), record.
 final class ZooKeeperReplyEncoder {
 
     private static final int INITIAL_BUFFER_BYTES = 256;
 
-    /// In the place of the zxid of an answer that shows nothing of the tree: the newest that no later answer goes behind.
+    /// A placeholder zxid for a response that contains no tree state. At send time it is replaced
+    /// with the newest zxid that no later response will fall below.
     static final long ZXID_AT_SEND_TIME = Long.MIN_VALUE;
 
     private final ByteBufAllocator allocator;
@@ -20,9 +21,9 @@ final class ZooKeeperReplyEncoder {
         this.allocator = allocator;
     }
 
-    /// An answer without a record.
+    /// Encodes a response without a record.
     ///
-    /// @param error 0: all is well
+    /// @param error 0 for success
     ByteBuf headerOnly(int xid, long zxid, int error) {
         return encode(xid, zxid, error, out -> {});
     }
@@ -39,7 +40,7 @@ final class ZooKeeperReplyEncoder {
                 });
     }
 
-    /// The zxid in the header of an answer.
+    /// Returns the zxid in a response's header.
     static long zxid(ByteBuf response) {
         return response.getLong(response.readerIndex() + 2 * Integer.BYTES);
     }
@@ -48,7 +49,7 @@ final class ZooKeeperReplyEncoder {
         response.setLong(response.readerIndex() + 2 * Integer.BYTES, zxid);
     }
 
-    /// A frame without the header of an answer.
+    /// Encodes a frame without a reply header.
     ByteBuf frame(Consumer<JuteWriter> record) {
         ByteBuf out = allocator.buffer(INITIAL_BUFFER_BYTES).writeInt(0);
         record.accept(new JuteWriter(out));

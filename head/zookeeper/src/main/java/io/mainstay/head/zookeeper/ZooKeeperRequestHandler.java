@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// What a client with a session asks for. On its event loop.
+/// Dispatches the requests of a client that has a session. Confined to the connection's event loop.
 final class ZooKeeperRequestHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperRequestHandler.class);
@@ -34,7 +34,7 @@ final class ZooKeeperRequestHandler {
     private final ZnodeReadHandler reads;
     private final SessionWriter writer;
 
-    /// Has the connection look again at what waits.
+    /// Wakes the connection, so that it retries its waiting requests.
     private final Runnable onCapacity;
 
     ZooKeeperRequestHandler(ZooKeeperConnection connection, Coordination coordination) {
@@ -52,7 +52,7 @@ final class ZooKeeperRequestHandler {
                         () -> connection.authentication().identities());
     }
 
-    /// Whether the tree takes a write now; if not, the connection is woken when it does.
+    /// Returns whether the tree accepts a write now. If not, the connection is woken when it does.
     boolean mayWrite(int bytes) {
         return writer.hasCapacity(bytes, onCapacity);
     }
@@ -61,9 +61,9 @@ final class ZooKeeperRequestHandler {
         return coordination.tree().zxid();
     }
 
-    /// Takes one request; the frame stays the caller's.
+    /// Handles one request. The caller keeps ownership of the frame.
     ///
-    /// @throws MalformedRecordException if not even its header can be read
+    /// @throws MalformedRecordException if the request header is malformed
     void handle(ByteBuf frame) throws MalformedRecordException {
         coordination.touchSession(connection.session().session());
         int bytes = frame.readableBytes();
@@ -83,7 +83,8 @@ final class ZooKeeperRequestHandler {
         connection.order().submitRead(response);
     }
 
-    /// An answer that shows something of the tree.
+    /// Queues a response that exposes tree state. A client without read permission gets `NO_AUTH`
+    /// instead.
     private void respondIfAuthorized(int xid, Supplier<ByteBuf> response) {
         respond(
                 () ->
@@ -131,7 +132,8 @@ final class ZooKeeperRequestHandler {
         }
     }
 
-    /// What a node cannot do while it has lost the others; false if it can.
+    /// Handles the requests that behave differently in read-only mode. Returns false for all
+    /// others.
     private boolean handleInReadOnlyMode(int xid, int type) {
         if (type == OpCode.PING) {
             connection.send(replies.headerOnly(xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, ZooKeeperErrorCode.OK), 0);
@@ -193,8 +195,9 @@ final class ZooKeeperRequestHandler {
         }
     }
 
-    /// Clients match this answer by its xid alone, so it overtakes others: a change that waits for a new leader costs nobody the connection. A node that cannot promise
-    /// the client its session sends it away.
+    /// Responds out of order, which is safe because clients match a ping response by its xid alone.
+    /// A write that waits for a new leader therefore does not make the client time out. A node that
+    /// cannot confirm the session closes the connection.
     private void ping(int xid) {
         coordination.heartbeat(
                 connection.session().session(),
@@ -287,7 +290,7 @@ final class ZooKeeperRequestHandler {
                         replies.success(
                                 xid,
                                 coordination.watches().add(path, kind, connection).zxid(),
-                                // Clients want a record here, of an error that is none.
+                                // Clients expect an error record with the code OK here.
                                 out -> out.writeInt(ZooKeeperErrorCode.OK)));
     }
 

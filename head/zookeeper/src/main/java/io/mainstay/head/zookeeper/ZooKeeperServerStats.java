@@ -11,10 +11,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// What ZooKeeper's tools ask of a server, by ZooKeeper's names.
+/// Collects the server stats that ZooKeeper's tools request, under ZooKeeper's names.
 ///
-/// @param version as tools expect it
-/// @param configuration by the names of ZooKeeper's configuration file
+/// @param version the version string in the format that tools expect
+/// @param configuration the settings, under the names of ZooKeeper's configuration file
 /// @param serverMetrics see [ServerMetrics]
 record ZooKeeperServerStats(
         Coordination coordination,
@@ -64,9 +64,9 @@ record ZooKeeperServerStats(
         return values;
     }
 
-    /// What is known of a client's connection.
+    /// Returns the stats of one connection.
     ///
-    /// @param detailed also of its session and its last request
+    /// @param detailed whether to include its session and its last request
     Map<String, Object> connection(ZooKeeperConnection client, boolean detailed) {
         ZooKeeperConnectionStats traffic = client.stats();
         Map<String, Object> stats = new LinkedHashMap<>();
@@ -90,7 +90,7 @@ record ZooKeeperServerStats(
         return stats;
     }
 
-    /// Paths that are watched by sessions of this node, by session, or the other way round.
+    /// Returns this node's watches as paths per session, or as sessions per path.
     Map<String, TreeSet<String>> watches(boolean bySession) {
         Map<String, TreeSet<String>> watches = new TreeMap<>();
         coordination
@@ -107,7 +107,7 @@ record ZooKeeperServerStats(
         return watches;
     }
 
-    /// Paths that end with a session, by session.
+    /// Returns the paths of ephemeral znodes per session.
     Map<String, TreeSet<String>> ephemerals() {
         Map<String, TreeSet<String>> ephemerals = new TreeMap<>();
         coordination

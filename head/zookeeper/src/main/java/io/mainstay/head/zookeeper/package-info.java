@@ -1,4 +1,5 @@
-/// ZooKeeper's client protocol over the coordination domain. Start with [ZooKeeperConnection].
+/// Implements ZooKeeper's client protocol on top of the coordination domain. Start with
+/// [ZooKeeperConnection].
 @NullMarked
 package io.mainstay.head.zookeeper;
 

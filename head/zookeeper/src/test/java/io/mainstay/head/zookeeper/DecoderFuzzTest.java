@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
-/// Bytes of strangers: whatever they are, a record is read or refused, and no length is believed that the bytes do not bear out.
+/// Fuzzes the decoders with untrusted bytes. Every record is decoded or rejected, and no declared
+/// length is trusted beyond the available bytes.
 class DecoderFuzzTest {
 
     private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 5_000_000 : 200_000;

@@ -19,12 +19,12 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/// A node has lost the others, and nobody answers what takes a leader.
+/// Tests a partitioned node, on which calls that need a leader never complete.
 class ReadOnlyModeTest {
 
     private static final int TICKS = 3;
 
-    /// Length, xid and zxid of an answer.
+    /// The size of the length, xid and zxid fields of a response.
     private static final int ERROR_POSITION = 2 * Integer.BYTES + Long.BYTES;
 
     private final WatchManager watches = new WatchManager();
@@ -75,7 +75,7 @@ class ReadOnlyModeTest {
         channel.writeInbound(Unpooled.buffer().writeInt(body.readableBytes()).writeBytes(body));
     }
 
-    /// Sends a request that has a path and four bytes more.
+    /// Sends a request that consists of a path and four more bytes.
     private ByteBuf request(int type, String path, int more) {
         ByteBuf request = Unpooled.buffer().writeInt(1).writeInt(type).writeInt(path.length());
         request.writeCharSequence(path, StandardCharsets.US_ASCII);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Which request begins when, and in which order answers leave.
+/// Tests when requests start and in which order responses are sent.
 class ReplyOrderTest {
 
     private final List<Integer> sent = new ArrayList<>();

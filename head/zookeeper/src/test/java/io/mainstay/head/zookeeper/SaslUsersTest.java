@@ -19,7 +19,7 @@ import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
-/// DIGEST-MD5 between the JDK's client, which ZooKeeper's is built on, and ours.
+/// Tests DIGEST-MD5 against the JDK's SASL client, which ZooKeeper's client uses.
 class SaslUsersTest {
 
     @TempDir Path directory;

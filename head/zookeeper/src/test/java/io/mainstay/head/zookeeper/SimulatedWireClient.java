@@ -21,10 +21,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// A client of ZooKeeper that goes from node to node with its session and its watch, as the one in Java does. It changes and reads a register that it shares with others,
-/// and follows it.
+/// A simulated ZooKeeper client that fails over between nodes with its session and its watch, like
+/// the Java client. It writes, reads and watches a register that it shares with other clients.
 ///
-/// What it is shown never goes back in time, whichever node shows it. Of each change that it watches for it is told before any answer shows it.
+/// It checks that its reads never go back in time on any node, and that each watch event arrives
+/// before any response that shows the change.
 final class SimulatedWireClient {
 
     private static final String REGISTER = "/register";
@@ -37,7 +38,7 @@ final class SimulatedWireClient {
     private static final int PASSWORD_BYTES = 16;
     private static final int MAX_REQUESTS = 4;
 
-    /// In a `Stat`.
+    /// Byte position in a `Stat`.
     private static final int MZXID_AT = Long.BYTES;
 
     private static final int VERSION_AT = 4 * Long.BYTES;
@@ -47,14 +48,14 @@ final class SimulatedWireClient {
     private final RandomGenerator random;
     private final boolean canBeReadOnly;
 
-    /// Requests without an answer, in order.
+    /// The outstanding requests, in order.
     private final ArrayDeque<Request> requests = new ArrayDeque<>();
 
     private @Nullable SimulatedZooKeeperServer server;
     private @Nullable SimulatedZooKeeperSocket socket;
     private boolean isConnected;
 
-    /// What comes of an earlier connection is nobody's.
+    /// Increases on reconnect, so that frames from an earlier connection are dropped.
     private int attempt;
 
     private long lastReceivedAt;
@@ -62,35 +63,35 @@ final class SimulatedWireClient {
     private long session;
     private byte[] password = new byte[PASSWORD_BYTES];
 
-    /// Of the last answer: it tells the next node so.
+    /// The zxid of the last response, which the client sends to the next node.
     private long seenZxid;
 
-    /// The change of the register that it saw last.
+    /// The zxid of the last register change that the client saw.
     private long registerZxid;
 
     private int xid;
 
-    /// It is to be told of the next change after [#watchedZxid].
+    /// Whether the client expects an event for the next change after [#watchedZxid].
     private boolean isWatching;
 
     private long watchedZxid;
 
-    /// What its watch has led it to.
+    /// The latest version that the client read by following its watch.
     int followedVersion = -1;
 
     int events;
     int readOnlyConnects;
 
-    /// What all clients know together.
+    /// The state that all clients share.
     static final class SharedObservations {
-        /// The highest version that somebody was told.
+        /// The highest version that any client has seen.
         int version = -1;
 
-        /// Nobody changes anything any more.
+        /// Set when the clients stop writing.
         boolean isQuiet;
     }
 
-    /// @param onResponse of a good answer, behind its header
+    /// @param onResponse receives a successful response, positioned after its header
     private record Request(int xid, Consumer<ByteBuf> onResponse) {}
 
     SimulatedWireClient(
@@ -101,7 +102,7 @@ final class SimulatedWireClient {
         this.canBeReadOnly = random.nextBoolean();
     }
 
-    /// `now` is when it happens.
+    /// Runs one step at the simulated time `now`.
     void step(long now, BiConsumer<Long, Runnable> later) {
         if (socket == null) {
             if (random.nextInt(4) == 0) {
@@ -217,7 +218,7 @@ final class SimulatedWireClient {
     private void onConnectResponse(ByteBuf frame) {
         frame.skipBytes(Integer.BYTES);
         if (frame.readInt() == 0) {
-            // The session is over. An application begins anew, and knows nothing.
+            // The session has expired. The application starts over without any state.
             session = 0;
             password = new byte[PASSWORD_BYTES];
             seenZxid = 0;
@@ -261,7 +262,7 @@ final class SimulatedWireClient {
             case 1 -> read(false, 0);
             case 2 -> {
                 int before = shared.version;
-                // It fails where the node has lost the others, and the read behind it shows less.
+                // Sync fails on a partitioned node, and the read after it may then be stale.
                 boolean[] synced = {false};
                 request(OpCode.SYNC, out -> out.writeString(REGISTER), response -> synced[0] = true);
                 request(
@@ -307,7 +308,7 @@ final class SimulatedWireClient {
         }
     }
 
-    /// Behind the data.
+    /// Skips the data and returns the stat after it.
     private static ByteBuf stat(ByteBuf response) {
         return response.skipBytes(Math.max(0, response.readInt()));
     }

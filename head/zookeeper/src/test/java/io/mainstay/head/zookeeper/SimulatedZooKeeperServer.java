@@ -17,14 +17,14 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 
-/// One life of a node of a simulation, with a tree and what clients of ZooKeeper connect to.
+/// One run of a simulated node, with a tree and a ZooKeeper head.
 final class SimulatedZooKeeperServer {
 
     static final long MS = 1_000_000;
     static final int SESSION_MS = 1_000;
     private static final long TICK = 100 * MS;
 
-    /// A tenth of what it is: so much happens in ten seconds here.
+    /// A tenth of the production interval, because the simulation runs for only ten seconds.
     private static final long READ_ONLY_CHECK_INTERVAL = 100 * MS;
 
     final SimHost host;
@@ -65,7 +65,8 @@ final class SimulatedZooKeeperServer {
                         host.platform().clock());
     }
 
-    /// All event loops are one thread here, and none of them drives the raft group.
+    /// Disables batching: all simulated event loops share one thread, and none of them drives the
+    /// raft group.
     private static Coordination withoutIterationBatching(CoordinationService service) {
         return (Coordination)
                 Proxy.newProxyInstance(
@@ -83,7 +84,7 @@ final class SimulatedZooKeeperServer {
                         });
     }
 
-    /// `null`: it does not listen.
+    /// Returns the head, or `null` if the node is down.
     @Nullable ZooKeeperHead head() {
         return host.isAlive() ? head : null;
     }

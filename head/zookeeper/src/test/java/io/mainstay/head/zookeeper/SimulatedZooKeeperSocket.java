@@ -8,10 +8,10 @@ import io.netty.channel.embedded.EmbeddedChannel;
 
 import java.util.function.Consumer;
 
-/// A connection to a node of a simulation: what is sent arrives in order and some time later, or not at all.
+/// A connection to a simulated node. Frames arrive in order after a delay, or are lost.
 final class SimulatedZooKeeperSocket {
 
-    /// How often the node's event loop turns for what other threads have for it.
+    /// The interval at which the node's event loop runs tasks from other threads.
     private static final long ITERATION_INTERVAL = 2 * MS;
 
     private final SimHost host;
@@ -19,13 +19,13 @@ final class SimulatedZooKeeperSocket {
     private final Consumer<ByteBuf> received;
     private final Runnable onClosed;
 
-    /// When the last frame of each direction arrives.
+    /// The arrival time of the last frame in each direction.
     private long lastArrivalAtServer;
 
     private long lastArrivalAtClient;
     private boolean isClosed;
 
-    /// @param received takes each frame, without its length
+    /// @param received receives each frame without its length prefix
     /// @param onClosed called once if the node closes the connection
     SimulatedZooKeeperSocket(SimHost host, ZooKeeperHead head, Consumer<ByteBuf> received, Runnable onClosed) {
         this.host = host;
@@ -82,7 +82,7 @@ final class SimulatedZooKeeperSocket {
                 });
     }
 
-    /// The client has gone; the node notices later.
+    /// Disconnects the client. The node notices later.
     void drop() {
         host.schedule(
                 host.random().nextLong(50 * MS),

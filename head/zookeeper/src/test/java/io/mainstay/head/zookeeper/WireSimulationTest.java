@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// Clients that speak ZooKeeper's protocol with three nodes under every fault: see [SimulatedWireClient]. When all is well again each of them has been led to the last change by
-/// its watch.
+/// Runs ZooKeeper protocol clients against three nodes under every fault; see
+/// [SimulatedWireClient]. After recovery, each client's watch must have led it to the last change.
 class WireSimulationTest {
 
     private static final int CLIENTS = 3;
@@ -38,7 +38,7 @@ class WireSimulationTest {
         assertThat(sum.onlyRead).isPositive();
     }
 
-    /// The clients of one tree, and its nodes.
+    /// The clients and nodes of one tree.
     private static final class SimulatedEnsemble {
         final SimulatedRpcNetwork links = new SimulatedRpcNetwork();
         final TreeMap<Integer, SimulatedZooKeeperServer> servers = new TreeMap<>();

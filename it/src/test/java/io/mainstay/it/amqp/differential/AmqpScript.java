@@ -4,12 +4,12 @@ import java.util.List;
 
 /// A script for [ScriptClient].
 ///
-/// @param prefix of every name, left out of what is said
-/// @param counted which numbers of queues are compared
-/// @param settleMs how long what a step sets off may take, beside what comes at once: messages
-///     expire, streams are read
-/// @param comparesErrorTexts whether texts of refusals are compared, not their codes alone
-/// @param policies names of policies that it may leave behind
+/// @param prefix the prefix of every name; omitted from outcomes
+/// @param counted which queue counts are compared
+/// @param settleMs how long to wait for a step's delayed effects, such as message expiry and stream
+///     reads
+/// @param comparesErrorTexts whether error texts are compared as well as reply codes
+/// @param policies the names of policies that the script may leave behind
 record AmqpScript(
         long seed,
         String prefix,
@@ -22,16 +22,17 @@ record AmqpScript(
         long settleMs,
         List<ScriptStep> steps) {
 
-    /// Numbers of a queue.
+    /// The queue counts that are compared.
     enum ComparedCounts {
         ALL,
-        /// RabbitMQ 3.10 counts those who hold messages of a quorum queue as its consumers.
+        /// Message counts only: RabbitMQ 3.10 counts holders of a quorum queue's unacked messages
+        /// as consumers.
         MESSAGES,
-        /// RabbitMQ counts messages of streams now and then.
+        /// No counts: RabbitMQ updates a stream's message count only periodically.
         NOTHING
     }
 
-    /// @return a script without its prefix in what is said
+    /// Returns the steps with the prefix removed from their descriptions.
     static List<ScriptStep> withoutPrefix(String prefix, List<ScriptStep> steps) {
         return steps.stream()
                 .map(step -> new ScriptStep(step.text().replace(prefix, ""), step.action()))

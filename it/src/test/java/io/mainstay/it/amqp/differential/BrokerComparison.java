@@ -10,7 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Does scripts at another broker and at a node and notes where they answer differently.
+/// Runs scripts against a reference broker and a node, and records where their outcomes differ.
 final class BrokerComparison {
 
     private static final int PARALLELISM = 4;
@@ -46,12 +46,13 @@ final class BrokerComparison {
     private void compare(AmqpScript script) throws Exception {
         List<StepOutcome> expected = ScriptRunner.outcomes(script, theirs);
         String difference = "";
-        // Where messages expire it may happen between two steps.
+        // Retry scripts with expiring messages, because a message may expire between two steps.
         int tries = script.settleMs() > 0 ? 3 : 1;
         do {
             difference = ScriptRunner.firstDifference(script, expected, ours);
         } while (!difference.isEmpty() && --tries > 0);
-        // Where they do not say the same twice there is nothing to compare with.
+        // There is nothing to compare with if the reference broker does not repeat its own
+        // outcomes.
         if (!ScriptRunner.firstDifference(script, expected, theirs).isEmpty()) {
             nondeterministic.incrementAndGet();
         } else if (!difference.isEmpty()) {
@@ -61,17 +62,17 @@ final class BrokerComparison {
         }
     }
 
-    /// Of each script that has one, the steps up to the first difference, and it.
+    /// Returns, for each script that differed, its steps up to and including the first difference.
     List<String> differences() {
         return differences;
     }
 
-    /// Scripts to which the other broker did not give the same answers twice.
+    /// Returns the number of scripts whose outcomes the reference broker did not repeat.
     int nondeterministicCount() {
         return nondeterministic.get();
     }
 
-    /// What was answered alike, by seed, where time plays no part.
+    /// Returns the outcomes of the scripts that matched and do not depend on time, by seed.
     Map<Long, List<StepOutcome>> transcripts() {
         return transcripts;
     }

@@ -8,10 +8,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/// A broker that scripts are done at.
+/// A broker that scripts run against.
 ///
-/// @param factory of connections to it
-/// @param api where its management API is, empty: it has none
+/// @param factory creates connections to the broker
+/// @param api the URL of its management API; empty if it has none
 record BrokerEndpoint(ConnectionFactory factory, String api) {
 
     private static final String GUEST =
@@ -26,8 +26,8 @@ record BrokerEndpoint(ConnectionFactory factory, String api) {
         return new BrokerEndpoint(factory, api);
     }
 
-    /// @param path behind `/api/`
-    /// @return the status
+    /// @param path the path after `/api/`
+    /// @return the HTTP status
     int call(String method, String path, String json) throws IOException, InterruptedException {
         return TestHttp.call(
                         method,

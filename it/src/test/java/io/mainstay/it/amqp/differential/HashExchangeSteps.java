@@ -5,12 +5,14 @@ import com.rabbitmq.client.MessageProperties;
 import java.util.Map;
 import java.util.Random;
 
-/// Makes steps with an exchange that hashes. One queue only is ever bound to it: which of several a key goes to is each broker's own.
+/// Generates steps for a consistent-hash exchange. Only one queue is ever bound to it, because each
+/// broker maps keys to queues differently.
 ///
-/// @param prefix of the script's names
+/// @param prefix the prefix of the script's names
 record HashExchangeSteps(Random random, String prefix) {
 
-    /// RabbitMQ puts the type of this exchange into quotes in its sentences, so that its name is no other one's.
+    /// RabbitMQ quotes this exchange's type in its error messages, so no other exchange shares its
+    /// name.
     static final String EXCHANGE = "hash";
 
     private static final String TYPE = "x-consistent-hash";

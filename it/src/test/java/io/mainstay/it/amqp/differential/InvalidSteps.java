@@ -6,9 +6,9 @@ import com.rabbitmq.client.BuiltinExchangeType;
 import java.util.Map;
 import java.util.Random;
 
-/// Makes steps that a broker refuses.
+/// Generates steps that a broker rejects.
 ///
-/// @param prefix of the script's names
+/// @param prefix the prefix of the script's names
 record InvalidSteps(Random random, String prefix) {
 
     ScriptStep step(int channel) {

@@ -14,19 +14,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Everything of a message that a client sees, as one line.
+/// Formats everything that a client sees of a message as one line.
 final class MessageText {
 
-    /// Of a dead letter: when it died is each broker's own, and RabbitMQ 3.10 does not know the last death yet.
+    /// Dead-letter headers that are not compared: the time differs by broker, and RabbitMQ 3.10
+    /// does not record the last death.
     private static final Set<String> NOT_COMPARED =
             Set.of("time", "x-last-death-exchange", "x-last-death-queue", "x-last-death-reason");
 
-    /// All that RabbitMQ 3.10 adds to a message of a quorum queue that has no headers.
+    /// The only header that RabbitMQ 3.10 adds to a quorum queue message that has none.
     private static final Map<String, Object> NO_DELIVERIES = Map.of("x-delivery-count", 0L);
 
     private MessageText() {}
 
-    /// A count of no deliveries is said by RabbitMQ 3.10 and not by later ones.
+    /// RabbitMQ 3.10 reports a delivery count of zero, and later versions omit it.
     private static boolean isCompared(Map.Entry<?, ?> entry) {
         return !NOT_COMPARED.contains(entry.getKey()) && !NO_DELIVERIES.entrySet().contains(entry);
     }
@@ -73,7 +74,7 @@ final class MessageText {
         }
     }
 
-    /// With the type that the client has got it in, where that can be more than one.
+    /// Formats a value with its Java type, if the client can receive it as more than one type.
     static String value(@Nullable Object value) {
         return switch (value) {
             case null -> "void";

@@ -6,15 +6,15 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Makes steps that put and delete policies. A time to live is not among what they set: RabbitMQ's queues count it from when the policy came for what
-/// comes later, ours for what is there, too.
+/// Generates steps that put and delete policies. They never set a TTL: RabbitMQ applies a new TTL
+/// policy only to later messages, and Mainstay also to existing ones.
 ///
-/// @param queues which say whether the script has such steps
+/// @param queues determines whether the script has policy steps
 record PolicySteps(Random random, String prefix, QueueArgumentsGenerator queues) {
 
     private static final int POLICIES = 2;
 
-    /// Of all policies that there may be.
+    /// Returns the names of all policies that the script may create.
     List<String> names() {
         List<String> names = new ArrayList<>();
         for (int i = 0; queues.policies() && i < POLICIES; i++) {
@@ -45,7 +45,8 @@ record PolicySteps(Random random, String prefix, QueueArgumentsGenerator queues)
                                 ofExchanges ? "e" : "q",
                                 random.nextInt(3),
                                 ofExchanges ? "exchanges" : "queues",
-                                // Which of two with one priority counts is nobody's promise.
+                                // Priorities are distinct, because it is unspecified which of two
+                                // equal ones wins.
                                 number + POLICIES * random.nextInt(2),
                                 ofExchanges ? alternate() : ofQueues());
         return new ScriptStep(

@@ -12,7 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/// Scripts that keep to AMQP 0-9-1, done at Apache Qpid Broker-J and at a node; of refusals the codes are compared.
+/// Runs plain AMQP 0-9-1 scripts against Apache Qpid Broker-J and a node. Errors are compared by
+/// reply code only.
 class QpidDifferentialTest {
 
     private static final int SCRIPTS = 100;

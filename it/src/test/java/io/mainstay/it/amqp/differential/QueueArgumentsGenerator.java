@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/// Makes arguments of queues, valid ones and others.
+/// Generates valid and invalid queue arguments.
 ///
-/// @param quorum whether some are quorum queues
-/// @param expiring whether some let their messages expire
-/// @param rejecting whether full queues refuse what is published
+/// @param quorum whether some queues are quorum queues
+/// @param expiring whether some queues have a message TTL
+/// @param rejecting whether full queues reject publishes
 /// @param policies whether there are policies
 record QueueArgumentsGenerator(
         Random random,
@@ -69,7 +69,8 @@ record QueueArgumentsGenerator(
         return arguments;
     }
 
-    /// RabbitMQ does not see that a message expires that has come before others, and drops the most urgent ones of a full queue first.
+    /// RabbitMQ misses the expiry of a message that has overtaken others, and drops the
+    /// highest-priority messages of a full queue first.
     private boolean mayHavePriorities(Map<String, Object> arguments) {
         return !expiring
                 && !policies

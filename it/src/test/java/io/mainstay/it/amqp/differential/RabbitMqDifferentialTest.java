@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/// Scripts made from seeds, done at a real RabbitMQ and at a node, and every step's answer compared.
+/// Runs seeded scripts against a real RabbitMQ and a node, and compares the outcome of every step.
 class RabbitMqDifferentialTest {
 
     private static final int SCRIPTS = 300;
@@ -52,7 +52,7 @@ class RabbitMqDifferentialTest {
         }
     }
 
-    /// One in eight reads streams.
+    /// One script in eight tests streams.
     static AmqpScript script(long seed) {
         return seed % 8 == 0 ? StreamScriptMaker.of(seed, STEPS) : ScriptMaker.of(seed, STEPS);
     }

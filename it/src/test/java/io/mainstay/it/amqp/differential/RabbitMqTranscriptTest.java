@@ -14,7 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/// Scripts that RabbitMQ once answered get the same answers from a node: what holds where no RabbitMQ is installed.
+/// Replays scripts against a node and compares the outcomes with those recorded from RabbitMQ.
+/// Needs no RabbitMQ installation.
 class RabbitMqTranscriptTest {
 
     private static final String FILE = "/amqp/rabbitmq-3.10.8.txt";

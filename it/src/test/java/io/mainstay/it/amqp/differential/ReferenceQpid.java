@@ -18,7 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Apache Qpid Broker-J, in memory, in a process of its own. It does not run on this Java: since 24 there is no `Subject.getSubject` any more.
+/// Runs an in-memory Apache Qpid Broker-J in its own process. It needs an older Java, because
+/// `Subject.getSubject` no longer works since Java 24.
 final class ReferenceQpid implements AutoCloseable {
 
     private static final Path JARS = Path.of("target", "qpid");
@@ -55,7 +56,7 @@ final class ReferenceQpid implements AutoCloseable {
                                 java,
                                 List.of("-Xmx256m", "-XX:+UseSerialGC"),
                                 JARS.resolve("*").toString(),
-                                // Compiled by the Java that runs it.
+                                // The launcher compiles this source file.
                                 sources.resolve("QpidPeer.java").toString(),
                                 List.of(
                                         Integer.toString(port),
@@ -80,7 +81,7 @@ final class ReferenceQpid implements AutoCloseable {
         }
     }
 
-    /// A Java of this machine that it runs on.
+    /// Returns an installed Java that can run Qpid, or null.
     private static @Nullable Path java() {
         try (Stream<Path> all = Files.isDirectory(JAVAS) ? Files.list(JAVAS) : Stream.empty()) {
             return all.filter(ReferenceQpid::isSupportedJava)

@@ -15,16 +15,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A real RabbitMQ in a process of its own, the one of Debian's package or that of [#PROGRAM], or one that runs already and that [#ADDRESS] names.
+/// Runs a real RabbitMQ in its own process, from Debian's package or from [#PROGRAM]. If [#ADDRESS]
+/// is set, uses that running broker instead.
 final class ReferenceRabbitMq implements AutoCloseable {
 
-    /// System property with the port on loopback of a RabbitMQ that runs already.
+    /// The system property with the loopback AMQP port of a running RabbitMQ.
     private static final String ADDRESS = "mainstay.it.rabbitmq-port";
 
-    /// As above with the port of its management API.
+    /// The system property with the port of that broker's management API.
     private static final String API = "mainstay.it.rabbitmq-api-port";
 
-    /// The environment variable `RABBITMQ_PROGRAM` names another `rabbitmq-server`, whose Erlang is beside it or on the path.
+    /// The environment variable `RABBITMQ_PROGRAM` selects another `rabbitmq-server`. Its Erlang
+    /// must be beside it or on the `PATH`.
     private static final Path PROGRAM =
             Path.of(
                     System.getenv()
@@ -36,7 +38,7 @@ final class ReferenceRabbitMq implements AutoCloseable {
     private final BrokerEndpoint peer;
     private final @Nullable Process process;
 
-    /// What a process of RabbitMQ's Erlang is told.
+    /// The environment of RabbitMQ's Erlang processes.
     private final Map<String, String> environment;
 
     private ReferenceRabbitMq(
@@ -78,11 +80,12 @@ final class ReferenceRabbitMq implements AutoCloseable {
         environment.put("RABBITMQ_LOG_BASE", home.resolve("logs").toString());
         environment.put("RABBITMQ_CONFIG_FILE", config.toString());
         environment.put("RABBITMQ_ENABLED_PLUGINS_FILE", plugins.toString());
-        // One scheduler: what one process sends before another one it also is received before it.
+        // With one scheduler, Erlang messages are received in the order in which they were sent,
+        // even across processes.
         environment.put(
                 "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS",
                 "+S 1:1 -kernel inet_dist_use_interface {127,0,0,1}");
-        // A port mapper of its own, which goes with it.
+        // Use a private port mapper (epmd), which stops with the broker.
         environment.put("ERL_EPMD_ADDRESS", "127.0.0.1");
         environment.put("ERL_EPMD_PORT", Integer.toString(ReservedPorts.reserve()));
         ProcessBuilder builder =

@@ -19,10 +19,10 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// One of a script's channels, and what it holds unacknowledged.
+/// One channel of a script, with its unacked deliveries.
 final class ScriptChannel {
 
-    /// How what is published on it is answered.
+    /// The way the broker acknowledges publishes on this channel.
     enum Mode {
         PLAIN,
         CONFIRM,
@@ -33,12 +33,13 @@ final class ScriptChannel {
     private final Mode mode;
     private @Nullable Channel channel;
 
-    /// Guarded by this, as what follows: deliveries come on threads of the client.
+    /// This field and the following ones are guarded by `this`, because deliveries arrive on client
+    /// threads.
     private final List<String> seen = new ArrayList<>();
 
     private final NavigableMap<Long, String> unacked = new TreeMap<>();
 
-    /// Settled in a transaction that has not ended.
+    /// Deliveries settled in the open transaction.
     private final NavigableMap<Long, String> pending = new TreeMap<>();
 
     ScriptChannel(int number, Mode mode) {
@@ -91,19 +92,19 @@ final class ScriptChannel {
         return List.copyOf(seen);
     }
 
-    /// Returns when the broker has done what it was sent on this channel.
+    /// Returns when the broker has processed everything sent on this channel.
     void awaitProcessed() {
         Channel now = raw();
         if (now.isOpen()) {
             try {
                 now.exchangeDeclarePassive("amq.direct");
             } catch (IOException | AlreadyClosedException closed) {
-                // Seen by the listener.
+                // The shutdown listener records the close.
             }
         }
     }
 
-    /// Forgets what was seen, and opens the channel if it was closed.
+    /// Clears the recorded events, and reopens the channel if it was closed.
     void reset(Connection connection) throws IOException {
         if (!raw().isOpen()) {
             open(connection);
@@ -123,7 +124,7 @@ final class ScriptChannel {
         return raw().waitForConfirms(60_000) ? "confirmed" : "nacked";
     }
 
-    /// Publishes several to one queue without waiting in between.
+    /// Publishes several messages to one queue without waiting in between.
     String publishTogether(String queue, List<String> bodies) throws Exception {
         for (String body : bodies) {
             raw().basicPublish("", queue, ScriptClient.NO_PROPERTIES, bytes(body));
@@ -200,34 +201,35 @@ final class ScriptChannel {
         return !unacked.isEmpty();
     }
 
-    /// Whether nothing is unacknowledged, or acknowledged in a transaction that has not ended.
+    /// Returns whether no delivery is unacked or settled in an open transaction.
     synchronized boolean isIdle() {
         return unacked.isEmpty() && pending.isEmpty();
     }
 
-    /// The tag of its one consumer, where it has one.
+    /// Returns the tag of this channel's only consumer.
     String consumer() {
         return "consumer-" + number;
     }
 
-    /// Ends its one consumer and acknowledges everything that it holds.
+    /// Cancels the consumer and acks all unacked deliveries.
     void stop() throws IOException {
         try {
             raw().basicCancel(consumer());
         } catch (IOException none) {
-            // The client knows no such consumer and has asked nobody.
+            // The client knows no such consumer and sent nothing.
         }
         while (hasUnacked()) {
             settle(0, false, (raw, tag) -> raw.basicAck(tag, false));
         }
     }
 
-    /// How an unacknowledged message is settled.
+    /// Sends an ack, nack or reject.
     interface Settle {
         void send(Channel channel, long tag) throws IOException;
     }
 
-    /// Settles the one at a place among those that are unacknowledged, oldest first; `multiple`: and all before it.
+    /// Settles the unacked delivery at index `place`, oldest first. With `multiple`, also settles
+    /// all earlier ones.
     String settle(int place, boolean multiple, Settle how) throws IOException {
         long tag;
         String said;
@@ -264,7 +266,7 @@ final class ScriptChannel {
         return "ok";
     }
 
-    /// Commits if something was acknowledged and not committed yet.
+    /// Commits if there are uncommitted settlements.
     void commitSettled() throws IOException {
         boolean settled;
         synchronized (this) {

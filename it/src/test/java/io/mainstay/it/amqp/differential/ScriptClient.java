@@ -17,21 +17,23 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/// Does steps and says what it saw. Two connections: one with three channels, one with one.
+/// Runs steps and reports their outcomes. It has two connections, one with three channels and one
+/// with a single channel.
 ///
-/// A channel or connection that the broker closes is opened again before the next step.
+/// A channel or connection that the broker closes is reopened before the next step.
 final class ScriptClient implements AutoCloseable {
 
     static final int CHANNELS = 4;
 
     private static final int CONNECTIONS = 2;
 
-    /// For what must not depend on luck: an answer that does not come.
+    /// The wait for an expected outcome. It is long, so that a failure does not depend on timing.
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 
     private static final long POLL_MS = 3;
 
-    /// A broker that nobody knows the answer of has come to rest when it shows the same for so long.
+    /// With no expected outcome, a broker counts as settled once its state is unchanged for this
+    /// long.
     private static final long QUIET_MS = 16;
 
     private static final Pattern TEXT =
@@ -62,7 +64,8 @@ final class ScriptClient implements AutoCloseable {
         return channels.get(number);
     }
 
-    /// The first channel from `number` on that holds something unacknowledged, or that channel.
+    /// Returns the first channel from `number` on that has unacked deliveries, or else channel
+    /// `number`.
     ScriptChannel holder(int number) {
         for (int i = number; i < number + CHANNELS; i++) {
             if (channels.get(i % CHANNELS).hasUnacked()) {
@@ -80,9 +83,9 @@ final class ScriptClient implements AutoCloseable {
         return channel == CHANNELS - 1 ? 1 : 0;
     }
 
-    /// Does it at a broker that sets the standard.
+    /// Runs a step against the reference broker.
     ///
-    /// @param settleMs how long what the step sets off may take, beside what comes at once
+    /// @param settleMs how long to wait for the step's delayed effects
     StepOutcome runStep(ScriptStep step, long settleMs) throws Exception {
         String result = execute(step);
         Thread.sleep(settleMs);
@@ -99,7 +102,7 @@ final class ScriptClient implements AutoCloseable {
         return finishStep(result, seen);
     }
 
-    /// Does it at a broker that shall come to the same answer, in time.
+    /// Runs a step against a broker that must reach the expected outcome before the deadline.
     StepOutcome runStep(ScriptStep step, StepOutcome expected) throws Exception {
         String result = execute(step);
         long start = System.nanoTime();
@@ -154,12 +157,12 @@ final class ScriptClient implements AutoCloseable {
         return opened;
     }
 
-    /// What has come in this step, and what is there now: of each queue its messages and consumers.
+    /// Returns the events of this step, and the current message and consumer counts of each queue.
     private List<String> observe() throws IOException {
         for (int i = 0; i < CONNECTIONS; i++) {
             awaitReason(i);
         }
-        // Whatever a channel was sent before this is done.
+        // Wait until the broker has processed everything sent on each channel.
         for (ScriptChannel channel : channels) {
             channel.awaitProcessed();
         }
@@ -172,14 +175,15 @@ final class ScriptClient implements AutoCloseable {
             seen.addAll(channel.seen());
         }
         if (!closes.isEmpty()) {
-            // Whether one channel still gets what another one gives back is luck.
+            // It is a race whether one channel still receives the messages that a closing channel
+            // requeues.
             seen.removeIf(line -> line.contains(" got "));
         }
         seen.add(String.join(", ", counts));
         return seen.stream().map(this::normalize).toList();
     }
 
-    /// A connection that is closed is so before its listeners are told why.
+    /// A connection reports closed before its listeners receive the reason.
     private void awaitReason(int number) {
         Connection connection = connections.get(number);
         Conditions.await(
@@ -217,7 +221,7 @@ final class ScriptClient implements AutoCloseable {
                         case NOTHING -> queue;
                     });
         } catch (IOException | AlreadyClosedException notThere) {
-            // It is not declared now, or no longer.
+            // The queue does not exist at present.
         }
     }
 
@@ -233,7 +237,7 @@ final class ScriptClient implements AutoCloseable {
         return GENERATED.matcher(said).replaceAll("amq.gen-*");
     }
 
-    /// Deletes what the script may have left.
+    /// Deletes everything that the script may have left behind.
     static void clean(BrokerEndpoint broker, AmqpScript script) throws Exception {
         for (String policy : script.policies()) {
             broker.call("DELETE", "policies/%2F/" + policy, "");
@@ -252,13 +256,13 @@ final class ScriptClient implements AutoCloseable {
         void run(Channel channel) throws IOException;
     }
 
-    /// On a channel of its own: to some brokers it is an error to delete what is not there.
+    /// Uses a separate channel, because some brokers treat deleting a missing object as an error.
     private static void runIgnoringFailure(Connection cleaner, Cleaning cleaning) throws IOException {
         Channel channel = cleaner.createChannel();
         try {
             cleaning.run(channel);
         } catch (IOException notThere) {
-            // As it should be.
+            // The object is already deleted.
         } finally {
             channel.abort();
         }
@@ -269,7 +273,7 @@ final class ScriptClient implements AutoCloseable {
         connections.forEach(Connection::abort);
     }
 
-    /// What is sent to a broker where a message has no properties.
+    /// The properties sent for a message that has none.
     static final BasicProperties NO_PROPERTIES = new BasicProperties();
 
     Channel raw(int number) {

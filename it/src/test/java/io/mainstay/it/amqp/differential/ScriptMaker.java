@@ -10,14 +10,15 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Makes a script from a seed: few names, so that steps meet each other's traces, and one in ten is wrong on purpose.
+/// Generates a script from a seed. It uses few names, so that steps affect each other. One step in
+/// ten is invalid on purpose.
 final class ScriptMaker {
 
     private static final List<String> KEYS = List.of("a", "b", "a.b", "a.b.c", "");
     private static final List<String> PATTERNS = List.of("a", "b", "a.*", "a.#", "#", "*.b", "");
     private static final List<String> TYPES = List.of("direct", "fanout", "topic", "headers");
 
-    /// Of sixteen scripts one is about returns, and all of these seeds and up.
+    /// One script in sixteen focuses on requeues, as do all scripts from the seed below upwards.
     private static final int REQUEUE_HEAVY = 9;
 
     private static final long ALL_REQUEUE_HEAVY_FROM = 1_000_000;
@@ -29,7 +30,7 @@ final class ScriptMaker {
     private final boolean globalPrefetch;
     private final PolicySteps policies;
 
-    /// Messages come and go back over and over again, most of them in transactions.
+    /// Whether messages are delivered and requeued repeatedly, mostly in transactions.
     private final boolean requeueHeavy;
 
     private final List<ScriptStep> declarations = new ArrayList<>();
@@ -47,8 +48,8 @@ final class ScriptMaker {
                                 ? ScriptChannel.Mode.TRANSACTION
                                 : ScriptChannel.Mode.PLAIN,
                         ScriptChannel.Mode.PLAIN);
-        // Quorum queues and messages that expire have scripts of their own: the ones are slow to
-        // make, the others to wait for.
+        // Only some scripts have quorum queues, which are slow to create, or expiring messages,
+        // which are slow to wait for.
         queueArguments = new QueueArgumentsGenerator(random, prefix, oneIn(5), oneIn(4), oneIn(4), oneIn(4));
         globalPrefetch = oneIn(2);
         policies = new PolicySteps(random, prefix, queueArguments);
@@ -142,7 +143,7 @@ final class ScriptMaker {
         return declaration;
     }
 
-    /// A client declares what it needs whenever it begins.
+    /// Repeats a declaration, as a client does each time it starts.
     private ScriptStep declareAgain() {
         return pick(declarations);
     }
@@ -339,8 +340,8 @@ final class ScriptMaker {
 
     private ScriptStep get() {
         String queue = queue();
-        // RabbitMQ counts what was got against the prefetch of a channel that is set later, and
-        // not that it is acknowledged.
+        // RabbitMQ counts a `basic.get` against a channel prefetch that is set later, but does not
+        // count its ack.
         boolean autoAck = usesAutoAck() || globalPrefetch;
         int channel = channel();
         return new ScriptStep(
@@ -351,11 +352,11 @@ final class ScriptMaker {
     private ScriptStep consume() {
         String queue = queue();
         int channel = channel();
-        // One tag for each channel: a second consumer is an error, and the order of deliveries of
-        // two consumers nobody's promise.
+        // One tag per channel, so a second consumer is an error. The delivery order across two
+        // consumers is unspecified.
         String tag = "consumer-" + channel;
         boolean autoAck = usesAutoAck();
-        // RabbitMQ's quorum queues do not look at it, ours do.
+        // RabbitMQ's quorum queues ignore this flag, and Mainstay's honor it.
         boolean exclusive = oneIn(8) && !queueArguments.quorum();
         Map<String, Object> arguments =
                 oneIn(6)
@@ -373,7 +374,8 @@ final class ScriptMaker {
                         client.channel(channel).consume(queue, tag, autoAck, exclusive, arguments));
     }
 
-    /// Our queues that refuse count what is delivered and not acknowledged, RabbitMQ's do not.
+    /// Returns whether to use auto-ack. Rejecting queues always do: Mainstay counts unacked
+    /// messages against their limit, and RabbitMQ does not.
     private boolean usesAutoAck() {
         return queueArguments.rejecting() || oneIn(3);
     }
@@ -478,7 +480,7 @@ final class ScriptMaker {
 
     private ScriptStep deleteQueue() {
         String queue = queue();
-        // RabbitMQ's quorum queues know no conditions, ours do.
+        // RabbitMQ's quorum queues do not support conditional deletes, and Mainstay's do.
         boolean ifUnused = oneIn(3) && !queueArguments.quorum();
         boolean ifEmpty = oneIn(3) && !queueArguments.quorum();
         return new ScriptStep(
@@ -512,7 +514,6 @@ final class ScriptMaker {
                 });
     }
 
-    /// What no client should do.
     private ScriptStep invalidStep() {
         return new InvalidSteps(random, prefix).step(channel());
     }

@@ -8,7 +8,7 @@ final class ScriptRunner {
 
     private ScriptRunner() {}
 
-    /// What a broker that sets the standard answers.
+    /// Runs the script against the reference broker and returns its outcomes.
     static List<StepOutcome> outcomes(AmqpScript script, BrokerEndpoint broker) throws Exception {
         List<StepOutcome> responses = new ArrayList<>();
         try (ScriptClient client = new ScriptClient(broker, script)) {
@@ -21,9 +21,9 @@ final class ScriptRunner {
         return responses;
     }
 
-    /// Does the script up to the first step whose answer is not the expected one.
+    /// Runs the script up to the first step whose outcome is not the expected one.
     ///
-    /// @return the steps so far and both answers, for people; empty if there is none
+    /// @return a readable report of the steps so far and both outcomes; empty if nothing differs
     static String firstDifference(AmqpScript script, List<StepOutcome> expected, BrokerEndpoint broker)
             throws Exception {
         try (ScriptClient client = new ScriptClient(broker, script)) {

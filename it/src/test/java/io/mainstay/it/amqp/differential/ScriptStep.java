@@ -1,13 +1,13 @@
 package io.mainstay.it.amqp.differential;
 
-/// One thing that a client does.
+/// One client operation of a script.
 ///
-/// @param text for people and for transcripts; the same text is the same step
+/// @param text the description in reports and transcripts; equal texts mean equal steps
 record ScriptStep(String text, Action action) {
 
-    /// What is done; an exception of the client means that the broker refused it.
+    /// The operation. An exception from the client means that the broker rejected it.
     interface Action {
-        /// @return what the client got as an answer
+        /// @return the response that the client received
         String run(ScriptClient client) throws Exception;
     }
 

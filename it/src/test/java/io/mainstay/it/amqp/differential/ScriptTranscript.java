@@ -3,10 +3,11 @@ package io.mainstay.it.amqp.differential;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What another broker answered to scripts, as text: `script SEED`, and for each step `> step`, `= result` and `| seen` lines.
+/// The recorded outcomes of a script on another broker. The text format is `script SEED`, then `>
+/// step`, `= result` and `| seen` lines for each step.
 ///
-/// @param seed of the script
-/// @param steps their texts, as the script had them when it was recorded
+/// @param seed the script's seed
+/// @param steps the step descriptions at the time of recording
 record ScriptTranscript(long seed, List<String> steps, List<StepOutcome> outcomes) {
 
     static final List<String> HEADER =

@@ -3,10 +3,11 @@ package io.mainstay.it.amqp.differential;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a client sees of one step.
+/// The client-visible outcome of one step.
 ///
-/// @param result the direct answer
-/// @param seen what came and what is there afterwards: deliveries, returns, closes, and the counts of every queue
+/// @param result the direct response
+/// @param seen the events and the state after the step: deliveries, returns, closes, and the counts
+///     of every queue
 record StepOutcome(String result, List<String> seen) {
 
     StepOutcome {

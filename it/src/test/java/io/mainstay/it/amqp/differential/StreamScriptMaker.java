@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/// Makes a script about streams from a seed. One message is published at a time: how RabbitMQ puts several into a chunk is seen by readers who begin in it.
+/// Generates a script for streams from a seed. It publishes one message at a time, because
+/// RabbitMQ's chunking is visible to a reader that starts inside a chunk.
 final class StreamScriptMaker {
 
     private static final int STREAMS = 2;
@@ -151,7 +152,7 @@ final class StreamScriptMaker {
                 });
     }
 
-    /// Without one a reader is refused.
+    /// The broker rejects a stream consumer that has no prefetch.
     private static boolean setsPrefetch(int channel) {
         return channel != ScriptClient.CHANNELS - 1;
     }

@@ -9,13 +9,14 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// Makes a script from a seed that keeps to AMQP 0-9-1 as it stands in its specification, and to what Qpid Broker-J does as RabbitMQ: no confirms, no
-/// `basic.nack`, no arguments of brokers, and none of what `docs/protocols/amqp-deviations.md` says of Qpid.
+/// Generates a script from a seed, using only the AMQP 0-9-1 features on which Qpid Broker-J and
+/// RabbitMQ agree. It has no confirms, no `basic.nack`, no broker-specific arguments, and nothing
+/// that `docs/protocols/amqp-deviations.md` lists for Qpid.
 final class StrictScriptMaker {
 
     private static final int QUEUES = 3;
 
-    /// The number of the channel with transactions.
+    /// The number of the transactional channel.
     private static final int TRANSACTION = 2;
 
     private static final int EXCHANGES = 2;
@@ -28,10 +29,12 @@ final class StrictScriptMaker {
     private final String prefix;
     private final List<String> types;
 
-    /// Whether queues may have several consumers. Who gets a message that comes back is not said, so then nothing is given back.
+    /// Whether queues may have several consumers. If so, nothing is requeued, because it is
+    /// unspecified which consumer gets a requeued message.
     private final boolean shared;
 
-    /// The channel that consumes the first queue, if none is shared; the next one consumes the next queue.
+    /// The channel that consumes the first queue when queues are not shared. Each following channel
+    /// consumes the next queue.
     private final int first;
 
     private int bodies;
@@ -102,7 +105,8 @@ final class StrictScriptMaker {
         return new ScriptStep(channel + ": " + text, client -> what.run(client.channel(channel)));
     }
 
-    /// One that may close a channel or its connection, when nothing is acknowledged in a transaction.
+    /// Returns a step that may close a channel or its connection. It first commits any acks of the
+    /// open transaction.
     private static ScriptStep closing(int channel, String text, OnChannel what) {
         return new ScriptStep(
                 channel + ": " + text,
@@ -137,7 +141,8 @@ final class StrictScriptMaker {
         return List.of("red", "blue");
     }
 
-    /// For both kinds of exchanges: one looks at the key, the other at the arguments, and the same binding has the same of both.
+    /// Serves both kinds of exchange: one routes by key and the other by arguments. Equal bindings
+    /// have equal keys and equal arguments.
     private Map<String, Object> arguments(int exchange) {
         return types.get(exchange).equals("headers")
                 ? Map.of("x-match", "any", "colour", pick(colours()))
@@ -193,7 +198,8 @@ final class StrictScriptMaker {
                         .formatted(channel, body, exchange, key, mandatory ? " mandatory" : ""),
                 client -> {
                     client.channel(channel).publish(exchange, key, mandatory, properties, body);
-                    // Answered when what was published on its channel is where others can get it.
+                    // The response arrives once the channel's publishes are visible to other
+                    // channels.
                     return client.raw(channel).queueDeclarePassive(prefix + "q0").getQueue();
                 });
     }
@@ -218,7 +224,7 @@ final class StrictScriptMaker {
                 "consume %s%s with a prefetch of %d"
                         .formatted(queue, autoAck ? " acknowledged" : "", prefetch),
                 on -> {
-                    // Before there is a consumer; a second one is refused.
+                    // Set the prefetch before the consumer exists. A second consumer is rejected.
                     on.raw().basicQos(prefetch);
                     return on.consume(queue, on.consumer(), autoAck, false, Map.of());
                 });

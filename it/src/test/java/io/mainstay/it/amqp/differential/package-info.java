@@ -1,8 +1,9 @@
-/// One script, two brokers: the same random calls to a node and to another AMQP broker, and what a
-/// client sees of them compared step by step.
+/// Differential tests: sends the same random calls to a node and to another AMQP broker, and
+/// compares what a client sees after each step.
 ///
-/// [ScriptMaker] makes [ScriptStep]s from a seed, a [ScriptClient] does them and says what it saw
-/// as an [StepOutcome]. What may differ stands in `docs/protocols/amqp-deviations.md`.
+/// Start with [ScriptMaker], which generates [ScriptStep]s from a seed. A [ScriptClient] runs them
+/// and reports each result as a [StepOutcome]. `docs/protocols/amqp-deviations.md` lists the
+/// allowed differences.
 @NullMarked
 package io.mainstay.it.amqp.differential;
 

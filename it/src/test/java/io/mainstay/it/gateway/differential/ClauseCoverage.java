@@ -5,10 +5,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// How often each predicate and filter was asked for, and how often a predicate held. A run that never met one of both sides has shown nothing about it.
+/// Counts the requests for each predicate and filter, and how often each predicate matched. A run
+/// proves nothing about a predicate unless it both matched and missed.
 final class ClauseCoverage {
 
-    /// Of each side.
+    /// The required number of matches, and of misses.
     private static final int ENOUGH = 20;
 
     private static final class Count {
@@ -33,7 +34,7 @@ final class ClauseCoverage {
         return end < 0 ? clause : clause.substring(0, end);
     }
 
-    /// @param clause as the route file has it
+    /// @param clause the predicate or filter as written in the route file
     void recordRequest(String clause, boolean predicate, boolean matched) {
         Count count = names.computeIfAbsent(name(clause), _ -> new Count());
         count.predicate = predicate;

@@ -14,10 +14,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What must be equal, as text. Left out is what the protocol lets every server do in its own way.
+/// Formats the parts of an HTTP exchange that must match. Omits what HTTP lets each server choose.
 final class ExchangeNormalizer {
 
-    /// How a body is framed, and what concerns one connection.
+    /// Body framing and hop-by-hop headers.
     private static final Set<String> IGNORED_REQUEST_HEADERS =
             Set.of("content-length", "transfer-encoding", "connection", RecordingUpstream.NUMBER_HEADER, "forwarded");
 
@@ -43,7 +43,7 @@ final class ExchangeNormalizer {
         return String.join("\n", lines);
     }
 
-    /// Parameters decoded, since one gateway encodes them anew.
+    /// Decodes the query parameters, because one gateway re-encodes them.
     private static String target(String target) {
         int mark = target.indexOf('?');
         if (mark < 0) {

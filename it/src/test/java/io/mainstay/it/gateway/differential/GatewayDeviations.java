@@ -1,11 +1,12 @@
 package io.mainstay.it.gateway.differential;
 
-/// Where ours is meant to differ, and why. The guide of the gateway has the same list.
+/// The intended differences from Spring Cloud Gateway, with their reasons. The gateway guide has
+/// the same list.
 final class GatewayDeviations {
 
     private GatewayDeviations() {}
 
-    /// Empty: the difference is not meant.
+    /// Returns the reason for an intended difference, or an empty string if it is not intended.
     static String reason(RawHttpRequest request, String expected, String got) {
         boolean fails = expected.startsWith("service: not asked\nclient: 500");
         if (fails

@@ -3,10 +3,11 @@ package io.mainstay.it.gateway.differential;
 import java.util.List;
 import java.util.Random;
 
-/// Makes route file and requests. Each predicate and filter has a path of its own; pools are small, so that what decides is met and missed alike.
+/// Generates the route file and the requests. Each predicate and filter has its own path. Value
+/// pools are small, so that each condition both matches and misses.
 final class GatewayRequestGenerator {
 
-    /// Predicates, each at `/p/<number>/**`; what does not fit is taken by a last route.
+    /// Predicates, each at `/p/<number>/**`. A catch-all route gets the requests that do not match.
     private static final List<String> PREDICATES =
             List.of(
                     "After=2020-01-20T17:42:47.789-07:00[America/Denver]",
@@ -72,7 +73,7 @@ final class GatewayRequestGenerator {
         random = new Random(seed);
     }
 
-    /// @param port of the service
+    /// @param port the port of the upstream service
     static String routes(int port) {
         StringBuilder text =
                 new StringBuilder(
@@ -128,7 +129,7 @@ final class GatewayRequestGenerator {
         return kind < PREDICATES.size();
     }
 
-    /// What a question of that kind is about.
+    /// Returns the predicate or filter that requests of this kind test.
     static String clause(int kind) {
         return kind < PREDICATES.size()
                 ? PREDICATES.get(kind)
@@ -177,7 +178,7 @@ final class GatewayRequestGenerator {
                                 "x.other.example",
                                 "localhost",
                                 "shop.example:8080")));
-        // Whose absence is filled in by the client library there.
+        // Always send these headers, because Spring's HTTP client adds them if they are missing.
         field(head, "Accept", "*/*");
         field(head, "User-Agent", "test");
         if (random.nextBoolean()) {

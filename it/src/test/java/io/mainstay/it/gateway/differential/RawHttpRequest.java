@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/// One request as bytes, and the answer that a gateway gives to it.
+/// One HTTP request that is sent to a gateway as raw bytes.
 ///
-/// @param route what its path aims at
-/// @param head without the number and the last line
+/// @param route the predicate or filter that its path targets
+/// @param head the request head, without the number header and the final empty line
 record RawHttpRequest(String route, String head, String body) {
 
-    /// @param fields in lower case, values in their order
+    /// @param fields the headers, with lower-case names and values in order
     record Reply(int status, TreeMap<String, List<String>> fields, String body) {}
 
     Reply send(int port, String number) throws IOException {

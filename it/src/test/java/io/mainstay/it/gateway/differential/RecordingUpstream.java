@@ -14,19 +14,21 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 
-/// The service behind both gateways: remembers each request by its number, and answers as the request wants it.
+/// The upstream service behind both gateways. It records each request by number, and responds as
+/// the request's headers specify.
 final class RecordingUpstream implements AutoCloseable {
 
-    /// Header with the number of a request.
+    /// The header with the request's number.
     static final String NUMBER_HEADER = "x-number";
 
-    /// Header with fields of the answer: `Name=value|Name=value`; `Status=418` is its status.
+    /// The header that specifies the response headers as `Name=value|Name=value`. `Status=418` sets
+    /// the status.
     static final String RESPONSE_HEADER = "x-answer";
 
     private final HttpServer server;
     private final Map<String, RecordedRequest> seen = new ConcurrentHashMap<>();
 
-    /// @param fields in lower case, values in their order
+    /// @param fields the headers, with lower-case names and values in order
     record RecordedRequest(String method, String target, TreeMap<String, List<String>> fields, String body) {}
 
     RecordingUpstream() throws IOException {
@@ -40,7 +42,7 @@ final class RecordingUpstream implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
-    /// What came with that number; taken out.
+    /// Removes and returns the request with that number.
     RecordedRequest take(String number) {
         return seen.remove(number);
     }

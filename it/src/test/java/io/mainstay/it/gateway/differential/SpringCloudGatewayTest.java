@@ -24,12 +24,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Seven requests for each predicate and filter; with `-Dmainstay.long=true` fifty, and more until
-/// each predicate has held and not held often enough. Differences that are meant stand in
-/// [GatewayDeviations]. How often each came is written to `target/gateway-differential.txt`.
+/// Compares both gateways on seven requests per predicate and filter. With `-Dmainstay.long=true`
+/// it sends fifty, and more until each predicate has matched and missed often enough.
+///
+/// [GatewayDeviations] lists the intended differences. The counts are written to
+/// `target/gateway-differential.txt`.
 class SpringCloudGatewayTest {
 
-    /// For one predicate to hold and not to hold often enough.
+    /// The most requests spent on making one predicate match and miss often enough.
     private static final int MAX_REQUESTS = 500;
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
@@ -129,7 +131,8 @@ class SpringCloudGatewayTest {
         assertThat(meant).as("most must be equal").hasSizeLessThan(number / 4);
     }
 
-    /// Whether more requests help: those about a date in the past do not.
+    /// Returns whether more requests would improve coverage. They do not for a predicate on a past
+    /// date.
     private static boolean needsMoreRequests(Set<Boolean> sides, ClauseCoverage tally, String about) {
         return Boolean.getBoolean("mainstay.long") && sides.size() == 2 && !tally.isEnough(about);
     }

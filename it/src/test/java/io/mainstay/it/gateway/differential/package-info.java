@@ -1,4 +1,5 @@
-/// The same route file and the same requests for the real Spring Cloud Gateway and for ours: what the service saw and what the client got must be equal. Start with
+/// Differential tests: gives the same route file and requests to the real Spring Cloud Gateway and
+/// to Mainstay's gateway. The upstream request and the client response must match. Start with
 /// [SpringCloudGatewayTest].
 @NullMarked
 package io.mainstay.it.gateway.differential;

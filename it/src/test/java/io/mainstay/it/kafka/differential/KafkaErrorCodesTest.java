@@ -23,7 +23,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Keeps responses that [KafkaDifferentialTest] observed at Kafka 4.4, without starting a broker.
+/// Asserts the responses that [KafkaDifferentialTest] observed from Kafka 4.4, without starting a
+/// broker.
 class KafkaErrorCodesTest {
 
     @TempDir static Path directory;

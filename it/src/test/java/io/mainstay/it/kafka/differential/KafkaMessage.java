@@ -20,7 +20,7 @@ record KafkaMessage(Map<String, Object> fields) {
 
     static final Object NULL = Absent.NULL;
 
-    /// Stands for the response if the server closed the connection.
+    /// Replaces the response if the server closed the connection.
     static final KafkaMessage CLOSED = of("closed", true);
 
     /// Builds a message from names and values in turn.

@@ -18,7 +18,7 @@ import java.util.List;
 /// Produces, fetches, seeks and deletes records, with every cleanup policy and timestamp type.
 final class RecordWorkload {
 
-    /// Records are stamped a day before this, so that a server's own time can be told from theirs.
+    /// Records are stamped a day before this, to distinguish their timestamps from a server's own.
     static final long START_MS = System.currentTimeMillis();
 
     private static final long BASE_MS = START_MS - Duration.ofDays(1).toMillis();

@@ -27,7 +27,8 @@ record ResponseDifference(
         return kafka.equals(ofKafka) && node.equals(ofNode);
     }
 
-    /// Whether the field stands beside an error code on which both servers agree.
+    /// Returns whether the field belongs to an element with an error code on which both servers
+    /// agree.
     boolean isBesideError() {
         return element.number("error_code") != 0
                 && element.fields().containsKey("error_code")

@@ -27,7 +27,7 @@ final class ServerPair {
     final KafkaWireConnection node;
     final IdentifierMapping identifiers;
 
-    /// How often each version that the node serves was compared.
+    /// The number of comparisons of each version that the node serves.
     private final Map<ApiKeys, TreeMap<Integer, Integer>> uses = new EnumMap<>(ApiKeys.class);
 
     /// The first example of each unintended difference, by signature.

@@ -8,14 +8,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What happened in all scripts together: scripts in which little happens prove little. Thread-safe.
+/// Counts the requests, errors and events of all scripts, because a run that exercises little
+/// proves little. Thread-safe.
 final class ScriptCoverage {
 
     private static final Pattern REQUEST = Pattern.compile("^\\d: (\\d+) ");
     private static final Pattern ERROR = Pattern.compile("error (-\\d+)");
     private static final Pattern EVENT = Pattern.compile("^ +tells \\d (\\d) ");
 
-    /// Numbers on the wire of the requests, errors and events that must come.
+    /// The wire codes of the requests, errors and events that must occur.
     private static final List<Integer> REQUESTS =
             List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 12, 14, 15, 17, 18, 19, 21, 22, 103, 104, 106);
 
@@ -24,7 +25,7 @@ final class ScriptCoverage {
 
     private static final List<Integer> EVENTS = List.of(1, 2, 3, 4);
 
-    /// Requests that begin to watch, by the kind of watch, as the transcript has them.
+    /// Patterns for the transcript lines that set a watch, by kind of watch.
     private static final Map<String, Pattern> WATCHES =
             Map.of(
                     "data", Pattern.compile("^\\d: (4) '[^']*,T "),
@@ -60,7 +61,7 @@ final class ScriptCoverage {
         return new TreeMap<>(counts).toString();
     }
 
-    /// What came less often than that.
+    /// Returns the items that occurred fewer than `min` times.
     Map<String, Integer> rarerThan(int min) {
         Map<String, Integer> rare = new TreeMap<>();
         Stream.of(

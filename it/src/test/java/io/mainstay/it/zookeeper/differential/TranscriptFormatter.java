@@ -29,7 +29,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Answers as text in which numbers that each server chooses for itself have names: a zxid that of the step that made it, a session that of its client.
+/// Formats responses as text, replacing server-chosen numbers with stable names. A zxid is named
+/// after the step that produced it, and a session after its client.
 final class TranscriptFormatter {
 
     private final Map<Long, String> zxids = new HashMap<>(Map.of(0L, "0", -1L, "-1"));

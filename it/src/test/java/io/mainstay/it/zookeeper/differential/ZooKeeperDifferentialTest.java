@@ -23,7 +23,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// The same clients get the same answers and events from a node as from a ZooKeeper. `-Dmainstay.seed=N` runs one script and prints it.
+/// Tests that the same clients get the same responses and events from a node as from a real
+/// ZooKeeper. `-Dmainstay.seed=N` runs one script and prints it.
 class ZooKeeperDifferentialTest {
 
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");
@@ -31,7 +32,8 @@ class ZooKeeperDifferentialTest {
     private static final int STEPS = 80;
     private static final int PARALLELISM = 16;
 
-    /// Of each request, error, event and kind of watch in a long run: what comes less often was not compared.
+    /// The minimum count of each request, error, event and kind of watch in a long run. Anything
+    /// rarer counts as not compared.
     private static final int MIN_OCCURRENCES = 20;
 
     @TempDir static Path home;
@@ -87,7 +89,8 @@ class ZooKeeperDifferentialTest {
         }
     }
 
-    /// The first step that differs, with the two before it; empty: none does.
+    /// Returns the first step that differs and the two before it, or an empty string if none
+    /// differs.
     private static String difference(long seed) throws Exception {
         String root = "/script" + seed;
         List<String> wanted = ZooKeeperScript.run(seed, peer.getLocalPort(), root, STEPS);

@@ -34,7 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// Chooses requests: mostly such that something happens, some that are wrong.
+/// Generates random requests. Most have an effect, and some are invalid.
 final class ZooKeeperRequestGenerator {
 
     private static final String[] NAMES = {"", "/a", "/a/b", "/a/b/c", "/a/d", "/e", "/e/f", "/g"};
@@ -46,7 +46,7 @@ final class ZooKeeperRequestGenerator {
     private final String root;
     private final List<String> learnt = new ArrayList<>();
 
-    /// @param root below it all znodes are made
+    /// @param root the parent of all znodes that are created
     ZooKeeperRequestGenerator(Random random, String root) {
         this.random = random;
         this.root = root;
@@ -69,12 +69,12 @@ final class ZooKeeperRequestGenerator {
         };
     }
 
-    /// Makes the path below which the rest happens.
+    /// Returns the request that creates the root.
     Record root() {
         return new CreateRequest(root, new byte[0], Ids.OPEN_ACL_UNSAFE, 0);
     }
 
-    /// Remembers names that the server made.
+    /// Remembers the names that the server generated.
     void learn(int type, byte[] response) throws IOException {
         if (type == OpCode.create || type == OpCode.create2) {
             CreateResponse created = new CreateResponse();
@@ -98,7 +98,7 @@ final class ZooKeeperRequestGenerator {
                 : root + NAMES[random.nextInt(NAMES.length)];
     }
 
-    /// Up to two, all of them good.
+    /// Returns up to two valid paths.
     List<String> somePaths() {
         List<String> paths = new ArrayList<>();
         for (int i = random.nextInt(3); i > 0; i--) {

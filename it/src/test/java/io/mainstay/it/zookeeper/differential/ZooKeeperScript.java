@@ -15,8 +15,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 
-/// What three clients do to one server, chosen by a seed, and what they are told, as text that is the same wherever servers do the same. The script works below a path of
-/// its own, so that many can run at one time.
+/// Runs seeded requests of three clients against one server and records the responses and events.
+/// The transcript is identical for servers that behave the same. Each script uses its own root
+/// path, so that many can run at once.
 final class ZooKeeperScript {
 
     private static final int CLIENTS = 3;
@@ -29,7 +30,7 @@ final class ZooKeeperScript {
     private final List<String> transcript = new ArrayList<>();
     private final Client[] clients = new Client[CLIENTS];
 
-    /// The last request, for people.
+    /// A readable form of the last request.
     private String lastRequest = "";
 
     private static final class Client {
@@ -56,8 +57,8 @@ final class ZooKeeperScript {
         }
     }
 
-    /// @param steps and events that end the script
-    /// @return a line for each of them
+    /// @param steps the number of steps and events after which the script ends
+    /// @return one line per step or event
     static List<String> run(long seed, int port, String root, int steps) throws IOException {
         ZooKeeperScript script = new ZooKeeperScript(seed, port, root);
         try {
@@ -116,7 +117,7 @@ final class ZooKeeperScript {
     private void recordStep(Client client, String line, boolean sessionEnded) throws IOException {
         transcript.add("%d: %s".formatted(client.number, line));
         for (Client one : clients) {
-            // A session that ends takes its znodes along in any order.
+            // The ephemeral znodes of a closed session are deleted in any order.
             one.wire.events().stream()
                     .map(event -> "   tells %d %s".formatted(one.number, formatter.event(event)))
                     .sorted(sessionEnded ? Comparator.naturalOrder() : (a, b) -> 0)

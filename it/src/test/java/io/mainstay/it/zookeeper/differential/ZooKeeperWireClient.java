@@ -22,7 +22,8 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One connection with ZooKeeper's frames, one request at a time. It checks nothing that it sends, so that a server is asked what stock clients hold back.
+/// One connection that speaks ZooKeeper's wire protocol, one request at a time. It validates
+/// nothing, so it can send requests that stock clients reject.
 public final class ZooKeeperWireClient implements AutoCloseable {
 
     private static final int PING_XID = -2;
@@ -35,10 +36,10 @@ public final class ZooKeeperWireClient implements AutoCloseable {
     private final List<Event> events = new ArrayList<>();
     private int xid;
 
-    /// @param zxid in the header of the event
+    /// @param zxid the zxid in the event's header
     record Event(long zxid, WatcherEvent event) {}
 
-    /// @param body what follows the header
+    /// @param body the bytes after the header
     public record Response(ReplyHeader header, byte[] body) {}
 
     public ZooKeeperWireClient(int port) throws IOException {
@@ -81,12 +82,13 @@ public final class ZooKeeperWireClient implements AutoCloseable {
         return BinaryInputArchive.getArchive(new ByteArrayInputStream(bytes));
     }
 
-    /// @param body `null`: none
+    /// @param body the request body, or `null` for none
     public Response call(int type, @Nullable Record body) throws IOException {
         return call(type, ++xid, body);
     }
 
-    /// A request that leaves in one piece with the next; an answer to it is a fault.
+    /// Buffers a request so that it is sent together with the next one. A response to it is an
+    /// error.
     public void sendAhead(int type, Record body) throws IOException {
         send(type, ++xid, body);
     }
@@ -121,7 +123,8 @@ public final class ZooKeeperWireClient implements AutoCloseable {
         }
     }
 
-    /// Events that came until now: a server tells of them before it answers what is asked later.
+    /// Returns the events received so far. A server sends them before it responds to a later
+    /// request.
     List<Event> events() throws IOException {
         call(ZooDefs.OpCode.ping, PING_XID, null);
         List<Event> all = List.copyOf(events);

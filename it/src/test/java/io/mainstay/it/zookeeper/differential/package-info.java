@@ -1,4 +1,5 @@
-/// Compares what a node and a ZooKeeper answer to the same clients. Start with [ZooKeeperDifferentialTest].
+/// Compares the responses of a node and of a real ZooKeeper to the same clients. Start with
+/// [ZooKeeperDifferentialTest].
 @NullMarked
 package io.mainstay.it.zookeeper.differential;
 

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
-/// What a ZooKeeper server of a test has in the place of its port: a node of Mainstay in the same process, with its data beside the server's.
+/// A connection factory that serves a test ZooKeeper server's port with an in-process Mainstay
+/// node. The node stores its data beside the server's.
 ///
-/// `-Dzookeeper.serverCnxnFactory=io.mainstay.it.zookeeper.suite.NodeConnections` makes ZooKeeper's `ClientBase` and Curator's `TestingServer` take it. Their server
-/// runs, too, since they look at it, but no client ever reaches it.
+/// `-Dzookeeper.serverCnxnFactory=io.mainstay.it.zookeeper.suite.NodeCnxnFactory` makes ZooKeeper's
+/// `ClientBase` and Curator's `TestingServer` use it. The real server runs too, because the tests
+/// inspect it, but no client ever reaches it.
 public class NodeCnxnFactory extends ServerCnxnFactory {
 
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -75,7 +77,7 @@ public class NodeCnxnFactory extends ServerCnxnFactory {
         }
     }
 
-    /// Where the node listens.
+    /// Returns the port that the node listens on.
     protected int nodePort() {
         return address.getPort();
     }

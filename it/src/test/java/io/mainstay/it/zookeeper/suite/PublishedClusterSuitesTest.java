@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Curator's tests with several servers, some of which they stop: each server is a node, and is killed.
+/// Runs Curator's multi-server tests, which stop some of their servers. Each server is a node, and
+/// stopping one kills it.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class PublishedClusterSuitesTest {
 

@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Runs tests that others published, with nodes in the place of their servers. `-Dmainstay.suites=zookeeper` leaves them their own: what fails there, too, is no fault of a node.
+/// Runs third-party tests with nodes as their servers. `-Dmainstay.suites=zookeeper` runs them
+/// against real ZooKeeper servers; a test that also fails there is not a Mainstay bug.
 final class PublishedSuiteRunner {
 
     private static final boolean OWN_SERVERS =
@@ -33,9 +34,9 @@ final class PublishedSuiteRunner {
     private PublishedSuiteRunner() {}
 
     /// @param name a class, or one of its methods as `CLASS#METHOD`
-    /// @param clusters whether several servers of a test are nodes, too
-    /// @param excluded as `CLASS.METHOD()`, whose results do not count
-    /// @param directory for data
+    /// @param clusters whether a test's multi-server ensembles are nodes too
+    /// @param excluded tests whose results are ignored, as `CLASS.METHOD()`
+    /// @param directory the directory for data
     static void run(String name, boolean clusters, Set<String> excluded, Path directory) {
         Map<String, String> settings = new HashMap<>(SETTINGS);
         settings.put("build.test.dir", directory.toString());

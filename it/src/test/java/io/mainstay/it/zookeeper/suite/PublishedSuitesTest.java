@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The tests of ZooKeeper and Curator, as their makers published them, with a node in the place of their server. `-Dmainstay.long=true` runs all that concern a client.
+/// Runs the unmodified tests of ZooKeeper and Curator with a node as their server.
+/// `-Dmainstay.long=true` runs all tests that concern clients.
 class PublishedSuitesTest {
 
     private static final String ZOOKEEPER = "org.apache.zookeeper.";
@@ -121,8 +122,9 @@ class PublishedSuitesTest {
                     RECIPES + "shared.TestSharedCount",
                     RECIPES + "watch.TestPersistentWatcher");
 
-    /// Tests that look into ZooKeeper's server, words of four letters that say nothing about a node, and those of [PublishedClusterSuitesTest].
-    /// `docs/protocols/zookeeper.md` has them, too.
+    /// Tests that inspect ZooKeeper's server internals, tests of four-letter words that do not
+    /// apply to a node, and the tests of [PublishedClusterSuitesTest].
+    /// `docs/protocols/zookeeper.md` lists them too.
     private static final Set<String> EXCLUDED =
             Set.of(
                     "ClientTest.testPathValidation()",

@@ -1,5 +1,5 @@
-/// Runs the test suites of ZooKeeper and Curator, as their makers published them, against a node.
-/// Start with [NodeCnxnFactory].
+/// Runs the unmodified test suites of ZooKeeper and Curator against a node. Start with
+/// [NodeCnxnFactory].
 @NullMarked
 package io.mainstay.it.zookeeper.suite;
 

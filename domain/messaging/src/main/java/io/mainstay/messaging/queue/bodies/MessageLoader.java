@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/// The bytes of messages that the queues of one raft group hold.
+/// Loads the bytes of the messages in the queues of one raft group.
 public final class MessageLoader {
 
     private static final long[] NO_CHUNKS = new long[0];
@@ -19,31 +19,32 @@ public final class MessageLoader {
     private final QueueMachine machine;
     private final Consumer<Runnable> readExecutor;
 
-    /// @param readExecutor runs work that reads from the disk
+    /// @param readExecutor runs tasks that read from disk
     public MessageLoader(RaftGroup group, QueueMachine machine, Consumer<Runnable> readExecutor) {
         this.group = group;
         this.machine = machine;
         this.readExecutor = readExecutor;
     }
 
-    /// A message that is still in memory, or `null`. Any thread.
+    /// Returns the message if it is still in memory, else `null`. Any thread.
     public @Nullable ByteBuffer cached(QueueEntry entry) {
         return entry.isChunked() ? null : group.payloads().cached(entry.address(), entry.bytes());
     }
 
-    /// Where the body of a large message lies; nothing for others. Apply thread.
+    /// Returns the chunk locations of a large message's body; empty for other messages. Apply
+    /// thread only.
     public long[] chunksOf(QueueEntry entry) {
         return entry.isChunked() ? machine.chunksOf(entry) : NO_CHUNKS;
     }
 
-    /// Runs work that [loads][#load]. Any thread.
+    /// Runs a task that calls [#load] on a reader thread. Callable from any thread.
     public void executeRead(Runnable work) {
         readExecutor.accept(work);
     }
 
-    /// Reader thread.
+    /// Reads a message and appends its chunks, if any. Reader thread only.
     ///
-    /// @param chunks what [#chunksOf] gave
+    /// @param chunks the result of [#chunksOf]
     public ByteBuffer load(QueueEntry entry, long[] chunks) throws IOException {
         ByteBuffer first = group.payloads().read(entry.address(), entry.bytes());
         if (chunks.length == 0) {

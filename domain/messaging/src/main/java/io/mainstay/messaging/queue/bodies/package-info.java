@@ -1,4 +1,4 @@
-/// How the bytes of stored messages are fetched.
+/// Loads the bytes of stored messages from the cache or from disk. Start at [MessageLoader].
 @NullMarked
 package io.mainstay.messaging.queue.bodies;
 

@@ -1,8 +1,11 @@
 package io.mainstay.messaging.queue.command;
 
-/// A message's number in its queue: the lane in the highest byte, the number within the lane below. Lane 0 is the only one of a queue without
-/// priorities, so there a sequence is just the number. Lanes above 127 make it negative: within a lane sequences are in the order of their numbers,
-/// between lanes their order means nothing.
+/// Packs and unpacks a message's sequence: the priority in the highest byte, and the number within
+/// that priority level below it.
+///
+/// A queue without priorities has only level 0, so its sequences equal the numbers. Priorities
+/// above 127 make a sequence negative. Sequences are ordered by number within a level; comparing
+/// them across levels is meaningless.
 public final class MessageSequence {
 
     private static final int PRIORITY_SHIFT = 56;

@@ -1,36 +1,39 @@
 package io.mainstay.messaging.queue.command;
 
-/// A change of what queues hold. A *sequence* numbers the messages of a queue; its highest byte is
-/// the lane (priority), see [MessageSequence].
+/// A change to the contents of queues. A *sequence* identifies a message within its queue; its
+/// highest byte is the priority. See [MessageSequence].
 public sealed interface QueueCommand {
 
-    /// The queue exists from now on, or has other limits.
+    /// Creates the queue, or changes its limits.
     ///
-    /// @param rejectLength messages at which it refuses more, -1: never
-    /// @param rejectBytes body bytes at which it refuses more, -1: never
+    /// @param rejectLength the message count at which the queue rejects publishes; -1 for no limit
+    /// @param rejectBytes the body bytes at which the queue rejects publishes; -1 for no limit
     record Open(long queue, long rejectLength, long rejectBytes) implements QueueCommand {}
 
-    /// The queue and everything in it go.
+    /// Deletes the queue and all its messages.
     record Delete(long queue) implements QueueCommand {}
 
-    /// A message goes to the end of each queue's lane. Queues that are gone are passed over.
+    /// Appends a message to a priority level of each target queue. Deleted queues are skipped.
     ///
-    /// @param address of the message's bytes in the group
-    /// @param bytes of the whole message, see [io.mainstay.messaging.message.StoredMessage]
-    /// @param ttlMs of the message itself, -1: none
-    /// @param targets queue and lane in turn
+    /// @param address the address of the message in the group's payload store
+    /// @param bytes the size of the whole message; see
+    ///     [io.mainstay.messaging.message.StoredMessage]
+    /// @param ttlMs the per-message TTL; -1 for none
+    /// @param targets pairs of queue id and priority
     record Publish(long address, int bytes, int bodyBytes, long ttlMs, long[] targets)
             implements QueueCommand {}
 
-    /// A piece of a body that is too large for one command. Pieces without an end are dropped after a while.
+    /// A chunk of a body that is too large for one command. Chunks expire if no [PublishChunked]
+    /// follows.
     ///
-    /// @param upload names the message, together with `part`, which is random for each process
-    /// @param address of the piece's bytes in the group
+    /// @param upload identifies the message, together with `part`, a random id of the process
+    /// @param address the address of the chunk in the group's payload store
     record Chunk(long part, long upload, long address, int bytes) implements QueueCommand {}
 
-    /// As [Publish], of a message whose body came as chunks; `bytes` are those in front of the body.
+    /// Like [Publish], for a message whose body was sent as chunks. `bytes` counts only the bytes
+    /// before the body.
     ///
-    /// @param chunks how many there are: with fewer of them here the message is refused
+    /// @param chunks the number of chunks; the message is rejected if fewer have arrived
     record PublishChunked(
             long part,
             long upload,
@@ -42,50 +45,57 @@ public sealed interface QueueCommand {
             long[] targets)
             implements QueueCommand {}
 
-    /// As `publish`, but for the queues that have this message of the publisher already: they do not take it again.
+    /// An idempotent publish: queues that already have this message of the publisher skip it.
     ///
     /// @param publisher see [io.mainstay.messaging.message.PublishId]
     /// @param publish a [Publish] or [PublishChunked]
     record Once(String publisher, long sequence, QueueCommand publish) implements QueueCommand {}
 
-    /// The first command of an entry whose sender sends it again until it hears what became of it. The others happen if the entry with the number before has happened, and
-    /// this one has not; the replies are those of the time when it did.
+    /// The first command of an entry that its sender retries until it gets a result. The other
+    /// commands are applied only if the entry with the previous number has been applied and this
+    /// one has not. A duplicate gets the replies of the original.
     ///
-    /// @param sender random for each that begins to count
-    /// @param number from 1 on
+    /// @param sender a random id, new whenever the numbering restarts
+    /// @param number starts at 1
     record Numbered(long sender, long number) implements QueueCommand {}
 
-    /// A command of a transaction that is too large for one entry of the log: it counts with [CommitHeld]. Commands without an end are dropped after a while.
+    /// One command of a transaction that is too large for one log entry. It takes effect with
+    /// [CommitHeld], and expires if none follows.
     ///
-    /// @param process random for each process
-    /// @param transaction different for each transaction of the process
-    /// @param command a publish or a settle
+    /// @param process a random id of the process
+    /// @param transaction unique within the process
+    /// @param command a publish or settle command
     record Held(long process, long transaction, QueueCommand command) implements QueueCommand {}
 
-    /// What was held of the transaction happens now, in its order; with fewer commands here, or more, nothing of it does, and it is dropped.
+    /// Applies the held commands of a transaction in order. If their count differs from `commands`,
+    /// discards them all instead.
     ///
-    /// @param commands how many there are; -1 drops them
+    /// @param commands the expected number of held commands; -1 discards them
     record CommitHeld(long process, long transaction, int commands) implements QueueCommand {}
 
-    /// These messages are done with. What is settled already is passed over.
+    /// Removes these messages from the queue. Messages that are already settled are skipped.
     ///
-    /// @param ranges first and last sequence in turn, each range within a lane
+    /// @param ranges pairs of first and last sequence; each range is within one priority level
     record Settle(long queue, long[] ranges) implements QueueCommand {}
 
-    /// These messages came back from a consumer that failed: each counts one return more.
+    /// Increments the return count of messages that were requeued after a consumer failed.
     record Return(long queue, long[] sequences) implements QueueCommand {}
 
-    /// The oldest messages of a stream go: all below the offset `upTo`. Offsets that are gone already are passed over.
+    /// Removes all messages of a stream below the offset `upTo`. Offsets that are already removed
+    /// are skipped.
     record Truncate(long queue, long upTo) implements QueueCommand {}
 
-    /// Messages of a lane below `upTo` may be delivered from now on: if this leader fails, the next one marks them as redelivered.
+    /// Permits delivery of a priority level's messages below `upTo`. After a failover, the new
+    /// leader marks them as redelivered.
     record Reserve(long queue, long upTo) implements QueueCommand {}
 
-    /// A delayed exchange exists from now on, under the id of its own queue. A [Publish] to that queue waits for its `ttlMs`; [Delete] ends it.
+    /// Creates a delayed exchange under the id of its internal queue. A [Publish] to that queue is
+    /// delayed by its `ttlMs`. [Delete] removes the exchange.
     record OpenDelayed(long queue) implements QueueCommand {}
 
-    /// These messages of a delayed exchange are where they were to go. What is settled already is passed over.
+    /// Removes messages from a delayed exchange after they have been routed. Messages that are
+    /// already settled are skipped.
     ///
-    /// @param keys due time and address of each message in turn
+    /// @param keys pairs of due time and address, one per message
     record SettleDelayed(long queue, long[] keys) implements QueueCommand {}
 }

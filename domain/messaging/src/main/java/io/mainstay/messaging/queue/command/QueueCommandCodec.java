@@ -24,22 +24,22 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// Bytes of commands: a kind (1 byte), then
+/// Encodes and decodes queue commands. Each starts with its kind (1 byte), followed by:
 ///
 /// ```
 /// open     queue (8) | rejectLength (8) | rejectBytes (8)
 /// delete   queue (8)
-/// publish  ttlMs (8) | bodyBytes (4) | count (2) | for each target: queue (8), lane (1) | message to the end
+/// publish  ttlMs (8) | bodyBytes (4) | count (2) | for each target: queue (8), priority (1) | message to the end
 /// chunk    part (8) | upload (8) | bytes to the end
 /// chunked  part (8) | upload (8) | chunks (4) | as publish, the message without its body
-/// once     sequence (8) | length (1) | publisher | a publish or chunked command, from its kind on
+/// once     sequence (8) | length (1) | publisher | a publish or chunked command, including its kind
 /// settle   queue (8) | for each range: first (8), last (8)
 /// return   queue (8) | sequences (8 each)
 /// reserve  queue (8) | upTo (8)
 /// truncate queue (8) | upTo (8)
 /// delayed  queue (8)
 /// settle of a delayed exchange   queue (8) | for each message: dueMs (8), address (8)
-/// held     process (8) | transaction (8) | a publish, chunked or settle command, from its kind on
+/// held     process (8) | transaction (8) | a publish, chunked or settle command, including its kind
 /// commit   process (8) | transaction (8) | commands (4)
 /// numbered sender (8) | number (8)
 /// ```
@@ -47,13 +47,15 @@ public final class QueueCommandCodec {
 
     public static final int VERSION = 1;
 
-    /// Of a [Numbered] command.
+    /// The format version of a [Numbered] command.
     public static final int NUMBERED_VERSION = FormatLevel.CLUSTERS;
 
-    /// Targets of one publish command; a message to more of them takes several.
+    /// The maximum number of targets in one publish command. A message with more needs several
+    /// commands.
     public static final int MAX_TARGETS = 32_767;
 
-    /// Numbers in one settle or return command: it fits a proposal many times.
+    /// The maximum number of longs in one settle or return command. Many such commands fit in one
+    /// proposal.
     public static final int MAX_LONGS = 8_192;
 
     private static final byte OPEN = 1;
@@ -72,13 +74,13 @@ public final class QueueCommandCodec {
     private static final byte COMMIT_HELD = 35;
     private static final byte NUMBERED = 36;
 
-    /// Bytes of a chunk command in front of the piece.
+    /// The size of a chunk command without the chunk.
     public static final int CHUNK_HEADER_BYTES = 1 + 2 * Long.BYTES;
 
-    /// Bytes of a held command in front of the command that it holds.
+    /// The size of a held command without the wrapped command.
     public static final int HELD_HEADER_BYTES = 1 + 2 * Long.BYTES;
 
-    /// Bytes that a [Numbered] command takes in a proposal.
+    /// The size of a [Numbered] command in a proposal.
     public static final int NUMBERED_BYTES = Proposal.COMMAND_HEADER_BYTES + 1 + 2 * Long.BYTES;
 
     private static final int CHUNKED_FIXED_BYTES = 2 * Long.BYTES + Integer.BYTES;
@@ -88,7 +90,8 @@ public final class QueueCommandCodec {
 
     private QueueCommandCodec() {}
 
-    /// Everything but [Publish], whose message is written by [#writePublishHeader] and its owner.
+    /// Encodes a command that carries no message. For a [Publish], call [#writePublishHeader] and
+    /// then write the message.
     public static ByteBuffer encode(QueueCommand command) {
         return switch (command) {
             case Open(long queue, long rejectLength, long rejectBytes) ->
@@ -115,7 +118,7 @@ public final class QueueCommandCodec {
         };
     }
 
-    /// The version to write a command with.
+    /// Returns the format version to write the command with.
     public static int version(QueueCommand command) {
         return command instanceof Numbered ? NUMBERED_VERSION : VERSION;
     }
@@ -126,7 +129,7 @@ public final class QueueCommandCodec {
         return bytes.put(command).flip();
     }
 
-    /// Writes everything of a held command but the command that it holds.
+    /// Writes a held command up to the wrapped command.
     public static void writeHeldHeader(ByteBuffer into, long process, long transaction) {
         into.put(HELD).putLong(process).putLong(transaction);
     }
@@ -140,7 +143,7 @@ public final class QueueCommandCodec {
         return bytes.flip();
     }
 
-    /// Bytes that a command takes in a proposal, with what the proposal adds: a bound.
+    /// Returns an upper bound of a command's size in a proposal, including the proposal's overhead.
     public static long maxEncodedBytes(QueueCommand command) {
         if (command instanceof Held held) {
             return HELD_HEADER_BYTES + maxEncodedBytes(held.command());
@@ -166,26 +169,26 @@ public final class QueueCommandCodec {
         return 32 + (long) numbers * Long.BYTES;
     }
 
-    /// Bytes of a once command in front of the publish command.
+    /// Returns the size of a once command without the wrapped publish command.
     ///
-    /// @param publisher `null` if there is none: then the publish command stands for itself
+    /// @param publisher `null` if there is none; the publish command is then not wrapped
     public static int onceHeaderBytes(byte @Nullable [] publisher) {
         return publisher == null ? 0 : 1 + Long.BYTES + 1 + publisher.length;
     }
 
-    /// Writes everything of a once command but the publish command.
+    /// Writes a once command up to the wrapped publish command.
     public static void writeOnceHeader(ByteBuffer into, byte[] publisher, long sequence) {
         into.put(ONCE).putLong(sequence).put((byte) publisher.length).put(publisher);
     }
 
-    /// Bytes of a publish command in front of the message.
+    /// Returns the size of a publish command without the message.
     public static int publishHeaderBytes(int targets) {
         return PUBLISH_FIXED_BYTES + targets * TARGET_BYTES;
     }
 
-    /// Writes everything of a publish command but the message.
+    /// Writes a publish command up to the message.
     ///
-    /// @param targets queue and lane in turn
+    /// @param targets pairs of queue id and priority
     public static void writePublishHeader(
             ByteBuffer into, long ttlMs, int bodyBytes, long[] targets, int count) {
         into.put(PUBLISH);
@@ -200,17 +203,17 @@ public final class QueueCommandCodec {
         }
     }
 
-    /// Writes everything of a chunk command but the piece.
+    /// Writes a chunk command up to the chunk.
     public static void writeChunkHeader(ByteBuffer into, long process, long upload) {
         into.put(CHUNK).putLong(process).putLong(upload);
     }
 
-    /// Bytes of a chunked publish command in front of the message.
+    /// Returns the size of a chunked publish command without the message.
     public static int chunkedHeaderBytes(int targets) {
         return CHUNKED_FIXED_BYTES + publishHeaderBytes(targets);
     }
 
-    /// Writes everything of a chunked publish command but the message.
+    /// Writes a chunked publish command up to the message.
     public static void writeChunkedHeader(
             ByteBuffer into,
             long process,
@@ -224,7 +227,7 @@ public final class QueueCommandCodec {
         writePublishFields(into, ttlMs, bodyBytes, targets, count);
     }
 
-    /// @param address of the command's first byte
+    /// @param address the address of the command's first byte
     public static QueueCommand decode(int version, ByteBuffer command, long address) {
         Check.that(version <= NUMBERED_VERSION, "Unsupported queue command version %d", version);
         return decode(command.duplicate(), address - command.position());

@@ -1,4 +1,4 @@
-/// What enters the log of a data group about queues. Start at [QueueCommand].
+/// The queue commands in a data group's raft log, and their encoding. Start at [QueueCommand].
 @NullMarked
 package io.mainstay.messaging.queue.command;
 

@@ -10,34 +10,35 @@ import io.mainstay.messaging.queue.command.QueueCommand;
 
 import java.util.function.Consumer;
 
-/// What delayed exchanges need of whoever leads their raft group.
+/// The services that delayed exchanges need from the leader of their raft group.
 public interface DelayedExchangeContext {
 
-    /// The raft group's time, by which is judged what is due.
+    /// Returns the raft group's time, which determines when a message is due.
     long nowMs();
 
     TopologyView topology();
 
     MessageLoader messageLoader();
 
-    /// A way to queues of any raft groups whose answers come in turns. It needs no end.
+    /// Opens a session for publishing to queues of any raft group. Its callbacks run in dispatcher
+    /// iterations. It need not be closed.
     QueueSession openPublishSession();
 
-    /// Sends a command into the log. `done` runs on any thread.
+    /// Proposes a command. `done` runs on any thread.
     void proposeControl(QueueCommand command, Consumer<ProposalOutcome> done);
 
-    /// Runs `work` in a turn. Any thread.
+    /// Runs `work` in a dispatcher iteration. Any thread.
     void submit(Runnable work);
 
-    /// Runs `work` in a turn at that time.
+    /// Runs `work` in a dispatcher iteration at the given time.
     void runAt(long atMs, Runnable work);
 
-    /// Runs `work` now; what it throws is told and stops nothing else.
+    /// Runs `work` now. An exception is logged and does not propagate.
     void runGuarded(Runnable work);
 
-    /// Numbers of an exchange after a turn.
+    /// Reports an exchange's stats after an iteration.
     void reportStats(QueueView exchange, QueueStats stats);
 
-    /// The exchange is gone.
+    /// Removes the stats of a deleted exchange.
     void removeStats(long exchange);
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The delayed exchanges of one data group at their leader. Apply thread only.
+/// Manages the delayed exchanges of one data group on its leader. Apply thread only.
 public final class DelayedExchangeManager {
 
     private final QueueMachine machine;
@@ -30,7 +30,8 @@ public final class DelayedExchangeManager {
         dirty.add(exchange);
     }
 
-    /// A delayed exchange exists; the log hears of it before anybody can publish to it.
+    /// Registers a delayed exchange. Its open command enters the log before any client can publish
+    /// to it.
     public void add(QueueView view) {
         if (exchanges.containsKey(view.id())) {
             return;
@@ -46,7 +47,8 @@ public final class DelayedExchangeManager {
         }
     }
 
-    /// Asks the log to delete what no exchange stands for: the node stopped between its deletion in the topology and here.
+    /// Proposes to delete state whose exchange no longer exists. Such state remains if the node
+    /// stopped between the deletion from the topology and the deletion here.
     public void deleteOrphans() {
         for (DelayedExchangeState state : machine.delayedExchanges()) {
             if (!exchanges.containsKey(state.id())) {
@@ -64,7 +66,7 @@ public final class DelayedExchangeManager {
         }
     }
 
-    /// This node leads the group no more.
+    /// Drops all exchanges after this node has lost leadership.
     public void onLeadershipLost() {
         exchanges.values().forEach(LeaderDelayedExchange::close);
         exchanges.clear();
@@ -72,7 +74,7 @@ public final class DelayedExchangeManager {
         nextDueMs = Long.MAX_VALUE;
     }
 
-    /// The log went on.
+    /// Marks the exchanges that applied entries have changed.
     public void onApplied(Collection<DelayedExchangeState> changed) {
         for (DelayedExchangeState state : changed) {
             LeaderDelayedExchange exchange = exchanges.get(state.id());
@@ -83,7 +85,7 @@ public final class DelayedExchangeManager {
         }
     }
 
-    /// A turn. Returns when the next message is due.
+    /// Runs one iteration. Returns the time at which the next message is due.
     public long routeDue(long nowMs) {
         if (dirty.isEmpty() && nowMs < nextDueMs) {
             return nextDueMs;

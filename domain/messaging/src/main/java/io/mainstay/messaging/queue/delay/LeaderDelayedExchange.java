@@ -34,18 +34,21 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// A delayed exchange at its leader: routes what is due, by the bindings of that moment. A message is settled when all queues have it, so a crash in
-/// between makes it come twice rather than never. Apply thread only.
+/// A delayed exchange on its leader. Routes due messages with the bindings that exist at that time.
+///
+/// A message is settled only after all target queues have stored it, so a crash in between
+/// duplicates it instead of losing it. Apply thread only.
 final class LeaderDelayedExchange {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDelayedExchange.class);
 
-    /// What is read and routed in one go: at least one message, whatever its size.
+    /// The limits of one batch that is read and routed. A batch has at least one message, whatever
+    /// its size.
     private static final int BATCH_MESSAGES = 1_024;
 
     private static final long BATCH_BYTES = 1 << 20;
 
-    /// What could not be published or logged is tried again after so long.
+    /// The delay before a failed publish or proposal is retried.
     private static final long RETRY_BACKOFF_MS = 100;
 
     private final DelayedExchangeContext context;
@@ -55,12 +58,12 @@ final class LeaderDelayedExchange {
     private @Nullable DelayedExchangeState state;
     private long duplicatesBaseline;
 
-    /// Size by address of what is being read, routed or settled.
+    /// The sizes of the messages being read, routed or settled, by address.
     private final Long2LongHashMap inFlight = new Long2LongHashMap(-1);
 
     private long inFlightBytes;
 
-    /// Addresses of what cannot be read.
+    /// The addresses of messages that cannot be read.
     private final LongHashSet unreadable = new LongHashSet();
 
     private boolean reading;
@@ -72,7 +75,7 @@ final class LeaderDelayedExchange {
 
     private record ReadRequest(DelayedMessage message, long[] chunks) {}
 
-    /// @param bytes `null` if it cannot be read
+    /// @param bytes `null` if the message cannot be read
     private record Loaded(DelayedMessage message, @Nullable ByteBuffer bytes) {}
 
     LeaderDelayedExchange(DelayedExchangeContext context, DelayedExchangeManager manager, QueueView view) {
@@ -86,18 +89,19 @@ final class LeaderDelayedExchange {
         return view;
     }
 
-    /// What waits is known from now on.
+    /// Attaches the exchange's replicated state.
     void onOpened(DelayedExchangeState opened) {
         state = opened;
     }
 
-    /// What waits was there before this node led it: none of it counts in [#stats].
+    /// Attaches state that predates this node's leadership. Its earlier duplicates are not counted
+    /// in [#stats].
     void onTakenOver(DelayedExchangeState existing) {
         duplicatesBaseline = existing.duplicates();
         onOpened(existing);
     }
 
-    /// The exchange is gone, or nobody leads it.
+    /// Stops routing, because the exchange was deleted or leadership was lost.
     void close() {
         closed = true;
         state = null;
@@ -120,7 +124,7 @@ final class LeaderDelayedExchange {
                         waiting.duplicates() - duplicatesBaseline);
     }
 
-    /// Sends off what is due, and settles what has arrived.
+    /// Publishes due messages and settles those that their queues have stored.
     void routeDue() {
         DelayedExchangeState waiting = state;
         if (waiting == null) {
@@ -141,16 +145,16 @@ final class LeaderDelayedExchange {
         proposeSettle();
     }
 
-    /// When there is something to do that nothing else calls for.
+    /// Returns the time at which the exchange needs an iteration that no other event triggers.
     long nextDueMs() {
         return nextDueMs;
     }
 
-    /// The next ones that are due; notes when the one behind them is.
+    /// Returns the next batch of due messages, and records when the following message is due.
     private List<ReadRequest> nextDueBatch(DelayedExchangeState waiting) {
         long now = context.nowMs();
         List<ReadRequest> batch = new ArrayList<>();
-        // In an array, for the lambda.
+        // An array, so that the lambda can update it.
         long[] bytes = {0};
         waiting.forEach(
                 message -> {
@@ -194,7 +198,8 @@ final class LeaderDelayedExchange {
         }
     }
 
-    /// Reader thread. In the order of addresses, so that messages that were published together are read together; they are routed in the order of `batch`.
+    /// Reads the batch in address order, so that messages that were published together are read
+    /// together. They are still routed in the order of `batch`. Reader thread only.
     private void load(List<ReadRequest> batch) {
         Integer[] order = new Integer[batch.size()];
         Arrays.setAll(order, i -> i);
@@ -278,15 +283,15 @@ final class LeaderDelayedExchange {
         try {
             return MessageProperties.ofStored(message.storedProperties());
         } catch (FieldTableException e) {
-            // Checked when it was published.
+            // The properties were validated at publish time.
             throw new IllegalStateException(e);
         }
     }
 
-    /// Its time to live begins now.
+    /// Returns the message's TTL, which starts now.
     private static long ttlMs(MessageProperties properties) {
         String expiration = properties.expiration();
-        // Checked when it was published.
+        // The expiration was validated at publish time.
         return expiration == null ? -1 : Long.parseLong(expiration);
     }
 
@@ -302,7 +307,7 @@ final class LeaderDelayedExchange {
                         manager.markDirty(this);
                     });
         } else {
-            // A full queue that refuses has had its chance; the others have it.
+            // Do not retry if a full queue rejected the message: the other queues have stored it.
             markRouted(message);
         }
     }
@@ -316,7 +321,7 @@ final class LeaderDelayedExchange {
         manager.markDirty(this);
     }
 
-    /// Nothing is asked of the log while an earlier one is under way, so what arrives meanwhile goes together.
+    /// Keeps at most one settle command in flight, so that messages routed meanwhile are batched.
     private void proposeSettle() {
         if (settling || routedKeyCount == 0) {
             return;
@@ -342,7 +347,7 @@ final class LeaderDelayedExchange {
             }
             manager.markDirty(this);
         } else {
-            // Nothing is lost by settling twice.
+            // Settling is idempotent, so a retry is safe.
             context.runAt(
                     context.nowMs() + RETRY_BACKOFF_MS,
                     () ->

@@ -1,5 +1,5 @@
-/// Delayed exchanges where their raft group is led: what is due is routed and published. Apply
-/// thread only. Start at [DelayedExchangeManager].
+/// Delayed exchanges on the leader of their raft group: routes and publishes messages when they are
+/// due. Apply thread only. Start at [DelayedExchangeManager].
 @NullMarked
 package io.mainstay.messaging.queue.delay;
 

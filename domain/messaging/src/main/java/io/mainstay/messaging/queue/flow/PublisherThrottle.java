@@ -4,11 +4,11 @@ import io.mainstay.messaging.api.QueueView;
 
 import java.util.List;
 
-/// Whether a session's publishes wait, since consumers of a queue where they go [fall
-/// behind][ConsumerLagDetector]. Event loop only.
+/// Decides whether a session's publishes pause because a target queue's consumers
+/// [lag][ConsumerLagDetector]. Event loop only.
 ///
-/// It waits for [#MAX_PAUSE_MS] at most and then has as long a time for itself, so a publisher
-/// keeps at least half its speed whatever consumers do.
+/// A pause lasts at most [#MAX_PAUSE_MS] and is followed by an equally long grace period. A
+/// publisher therefore keeps at least half its rate, whatever the consumers do.
 public final class PublisherThrottle {
 
     private static final long MAX_PAUSE_MS = 50;
@@ -39,7 +39,7 @@ public final class PublisherThrottle {
         }
     }
 
-    /// @param nowMs monotonic
+    /// @param nowMs monotonic time
     public boolean isThrottled(long nowMs) {
         if (inGracePeriod && nowMs - sinceMs < MAX_PAUSE_MS) {
             queue = NO_QUEUE;

@@ -2,8 +2,8 @@ package io.mainstay.messaging.queue.flow;
 
 import java.util.Arrays;
 
-/// The queues of a node whose publishers are held back for a moment (*flow*, as RabbitMQ calls it). Thread-safe; reading is one volatile read as long as there
-/// is none.
+/// The queues on this node whose publishers are currently throttled (RabbitMQ's *flow* state).
+/// Thread-safe. While the set is empty, a lookup is one volatile read.
 public final class ThrottledQueues {
 
     private static final long[] NONE = {};

@@ -1,4 +1,5 @@
-/// When publishers wait for a moment, since consumers of the queues where they publish fall behind.
+/// Flow control: briefly throttles publishers when the consumers of their queues lag. Start at
+/// [ConsumerLagDetector].
 @NullMarked
 package io.mainstay.messaging.queue.flow;
 

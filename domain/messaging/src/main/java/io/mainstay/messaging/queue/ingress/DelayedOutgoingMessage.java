@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// A message on its way to a delayed exchange's own queue: it lives there as long as it is to wait.
+/// A message that is published to a delayed exchange's internal queue. Its TTL there is its delay.
 record DelayedOutgoingMessage(OutgoingMessage message) implements OutgoingMessage {
 
     @Override

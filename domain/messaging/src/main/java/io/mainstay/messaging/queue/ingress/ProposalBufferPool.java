@@ -7,30 +7,33 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
-/// Buffers for proposals of all groups of a node, used again while the processor's cache still has them: a fresh one of the heap must be cleared first, is cold,
-/// and brings the next collection nearer. Thread-safe.
+/// A pool of proposal buffers, shared by all groups of a node. Buffers are reused while they are
+/// still in the CPU cache. A new heap buffer must be zeroed, is cold, and adds GC pressure.
+/// Thread-safe.
 public final class ProposalBufferPool {
 
-    /// Room of those that hold a few messages.
+    /// The capacity of a small buffer, which holds a few messages.
     private static final int SMALL_BYTES = 16 << 10;
 
-    /// As many as the groups of a busy node have under way; those beyond are left to the collector. 8 MiB in all.
+    /// The limit for large buffers: as many as a busy node has in flight, 8 MiB in total. Surplus
+    /// buffers are left to the garbage collector.
     private static final int MAX_LARGE = 8;
 
-    /// Likewise, 1 MiB in all.
+    /// The same limit for small buffers, 1 MiB in total.
     private static final int MAX_SMALL = 64;
 
     private final SizeClass small = new SizeClass(SMALL_BYTES, MAX_SMALL);
     private final SizeClass large = new SizeClass(Proposal.MAX_BUFFER_BYTES, MAX_LARGE);
 
-    /// The one that was given back last, or a new one.
+    /// Returns the most recently released buffer, or a new one.
     ///
-    /// @param bytes of commands that it has room for at least, with their headers; the larger size has room for any proposal
+    /// @param bytes the minimum capacity for commands, including their headers; a large buffer fits
+    ///     any proposal
     ByteBuffer acquire(int bytes) {
         return (bytes <= SMALL_BYTES - Proposal.ENTRY_HEADER_BYTES ? small : large).acquire();
     }
 
-    /// Nobody reads it any more.
+    /// Returns a buffer to the pool. No thread may read it afterwards.
     void release(ByteBuffer buffer) {
         (buffer.capacity() == SMALL_BYTES ? small : large).release(buffer);
     }

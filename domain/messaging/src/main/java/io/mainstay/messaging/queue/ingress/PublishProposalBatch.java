@@ -17,21 +17,22 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Messages of any connections that enter a group's log together, and who is told what became of each.
+/// Messages from any connections that share one proposal, with the listener to notify of each
+/// outcome.
 final class PublishProposalBatch implements Proposal.Completion {
 
-    /// Messages of a batch where little is going on.
+    /// The typical number of messages in a batch under low load.
     private static final int INITIAL_CAPACITY = 2;
 
     private final ProposalBufferPool buffers;
     private final Runnable whenDone;
 
-    /// Holds the proposal.
+    /// Backs the proposal.
     private ByteBuffer buffer;
 
     final Proposal proposal;
 
-    /// The highest id among the queues of its messages.
+    /// The highest id among the target queues of the batch.
     long newestQueue;
 
     private final List<PublishSink> sinks = new ArrayList<>(INITIAL_CAPACITY);
@@ -46,7 +47,8 @@ final class PublishProposalBatch implements Proposal.Completion {
         this.proposal = new Proposal(Durability.LEADER_MEMORY, this, buffer);
     }
 
-    /// Adds a command of `bytes`, which fit the [#proposal], and returns where it is to be written at once.
+    /// Adds a command of `bytes` bytes, which must fit in the [#proposal]. The caller must write it
+    /// to the returned buffer at once.
     ByteBuffer begin(int bytes) {
         if (!proposal.hasCapacity(bytes)) {
             ByteBuffer larger = buffers.acquire(Proposal.MAX_BYTES);
@@ -57,7 +59,8 @@ final class PublishProposalBatch implements Proposal.Completion {
         return proposal.addInPlace(MachineId.QUEUES, QueueCommandCodec.VERSION, bytes);
     }
 
-    /// The message was written into the proposal. What is content with memory waits with the others of its batch.
+    /// Registers a message that was written to the proposal. A message that needs only in-memory
+    /// durability waits for the rest of its batch.
     void add(
             PublishSink sink,
             PublishListener listener,
@@ -93,12 +96,13 @@ final class PublishProposalBatch implements Proposal.Completion {
             try {
                 sink.executor().execute(() -> notifySink(sink, first, end, replies));
             } catch (RejectedExecutionException e) {
-                // Its event loop has ended, and the connection with it: nobody waits.
+                // The event loop has shut down and closed the connection, so no publisher is
+                // waiting.
             }
             from = to;
         }
         if (replies != null) {
-            // What was not applied may still lie with the engine.
+            // Release only applied proposals: the raft engine may still reference the others.
             buffers.release(buffer);
         }
         whenDone.run();

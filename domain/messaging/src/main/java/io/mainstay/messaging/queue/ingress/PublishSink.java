@@ -5,11 +5,11 @@ import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 
 import java.util.concurrent.Executor;
 
-/// Who published: gets the answers on its own executor.
+/// The publishing side of a session. Receives publish outcomes on its own executor.
 public interface PublishSink {
 
     Executor executor();
 
-    /// On the executor.
+    /// Runs on [#executor].
     void onPublishCompleted(PublishListener listener, long sequence, int bytes, PublishOutcome outcome);
 }

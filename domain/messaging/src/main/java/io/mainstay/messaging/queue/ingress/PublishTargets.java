@@ -9,15 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// The queues of a message by raft group, as a publish command wants them: queue and lane in turn.
+/// Splits a message's target queues by raft group, and encodes them for a publish command as pairs
+/// of queue id and priority.
 public final class PublishTargets {
 
     private PublishTargets() {}
 
-    /// Queues of one group, as many as a command takes, to which the message goes as it is there.
+    /// Queues of one group that fit in one command, with the message in the form they receive it.
     public record Part(int group, OutgoingMessage message, List<QueueView> queues) {}
 
-    /// True if the message goes to all queues in one command: they live in one group, are not too many, and it waits at none of them.
+    /// Returns true if one command covers all queues: they are in one group, are not too many, and
+    /// none belongs to a delayed exchange.
     public static boolean isSinglePart(List<QueueView> queues) {
         if (queues.size() > QueueCommandCodec.MAX_TARGETS) {
             return false;
@@ -32,7 +34,8 @@ public final class PublishTargets {
         return true;
     }
 
-    /// What goes to each group, in several parts if a command takes no more queues; what waits goes to each delayed exchange by itself.
+    /// Splits the queues by group, and further if they exceed a command's limit. Each delayed
+    /// exchange gets a part of its own.
     public static List<Part> split(OutgoingMessage message, List<QueueView> queues) {
         List<Part> parts = new ArrayList<>();
         List<QueueView> others = new ArrayList<>();
@@ -55,8 +58,9 @@ public final class PublishTargets {
         }
     }
 
-    /// When a message is delivered and confirmed: at once if it, or each of its queues, is gone after a start anyway. All messages of a quorum queue or a stream
-    /// are kept.
+    /// Returns the durability at which a message is delivered and confirmed. Memory suffices if the
+    /// message, or each of its queues, would not survive a restart anyway. Quorum queues and
+    /// streams persist all messages.
     public static Durability durability(OutgoingMessage message, List<QueueView> queues) {
         for (int i = 0; i < queues.size(); i++) {
             QueueView queue = queues.get(i);
@@ -85,7 +89,7 @@ public final class PublishTargets {
         return groups;
     }
 
-    /// Higher priorities than the queue has count as its highest.
+    /// Caps the priority at the queue's maximum.
     private static int effectivePriority(QueueView queue, int priority) {
         return Math.min(priority, queue.settings().maxPriority());
     }

@@ -3,21 +3,22 @@ package io.mainstay.messaging.queue.ingress;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroup;
 
-/// The log of a raft group with queues, as [QueueIngress] writes to it: that of this node, or the
-/// leader's, wherever it is.
+/// The raft log that [QueueIngress] proposes to: either the local replica's, or the leader's on
+/// whichever node that is.
 public interface QueueCommandLog {
 
     /// See [RaftGroup#propose].
     void propose(Proposal proposal);
 
-    /// As above, of messages.
+    /// Proposes a batch of messages.
     ///
-    /// @param newestQueue the highest id among the queues that they go to: a leader must know it
+    /// @param newestQueue the highest id among the target queues; the leader must know that queue
     default void propose(Proposal proposal, long newestQueue) {
         propose(proposal);
     }
 
-    /// For how long proposals have waited since nobody leads the group; 0: none does.
+    /// Returns how long proposals have been waiting for the group to have a leader; 0 if none is
+    /// waiting.
     default long leaderlessMs() {
         return 0;
     }

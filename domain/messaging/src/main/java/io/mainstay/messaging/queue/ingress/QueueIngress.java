@@ -20,24 +20,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The way of commands into one data group. Messages of all connections share proposals: what arrives while some are under way goes with the
-/// next, so a single message goes at once and a storm goes in batches of up to 1 MiB. Order is kept. Thread-safe.
+/// Proposes commands to one data group, in order. Thread-safe.
+///
+/// Messages of all connections share proposals (group commit): those that arrive while proposals
+/// are in flight join the next one. A single message is sent at once, and a burst is sent in
+/// batches of up to 1 MiB.
 public final class QueueIngress {
 
-    /// Proposals with messages under way at a time: one in the journal's buffer, one at the disk, one being answered.
+    /// The maximum number of publish proposals in flight: one in the journal's buffer, one being
+    /// written to disk, one being completed.
     private static final int MAX_IN_FLIGHT = 3;
 
-    /// A command of more bytes goes in pieces: so are proposals well filled and none is too large.
+    /// A larger command is split into chunks, so that proposals are well filled and none is too
+    /// large.
     public static final int MAX_UNCHUNKED_BYTES = 900 << 10;
 
     public static final int CHUNK_BYTES = 512 << 10;
 
     private static final PublishListener NO_OP_LISTENER = (sequence, outcome) -> {};
 
-    /// Replaced under the lock.
+    /// Written under `lock`.
     private volatile QueueCommandLog log;
 
-    /// Where messages go when those that are under way are answered.
+    /// The log to switch to once the proposals in flight have completed.
     private @Nullable QueueCommandLog nextLog;
 
     private final ProposalBufferPool buffers;
@@ -49,12 +54,12 @@ public final class QueueIngress {
     private int lastBytes;
     private boolean proposing;
 
-    /// How many batches there were.
+    /// The number of batches created so far.
     private long batchCount;
 
     private final List<Waiter> waiters = new ArrayList<>();
 
-    /// Somebody who waits until the first `upTo` batches are answered.
+    /// A callback that waits for the first `upTo` batches to complete.
     private static final class Waiter {
         final long upTo;
         final Runnable callback;
@@ -77,7 +82,7 @@ public final class QueueIngress {
         return log;
     }
 
-    /// Lets messages go another way from now on, behind those that are under way.
+    /// Sends messages to another log, once the proposals in flight have completed.
     public void switchLog(QueueCommandLog other) {
         synchronized (lock) {
             nextLog = other;
@@ -85,12 +90,13 @@ public final class QueueIngress {
         }
     }
 
-    /// Names for what goes in parts.
+    /// Returns the id generator for chunked messages and multi-entry transactions.
     public UploadIdGenerator uploadIds() {
         return uploadIds;
     }
 
-    /// Bytes that a message takes in a proposal: more than [Proposal#MAX_BYTES] cannot be published in one piece.
+    /// Returns the size of a message in a proposal. A message larger than [Proposal#MAX_BYTES] must
+    /// be chunked.
     public static int commandBytes(OutgoingMessage message, int targets) {
         return QueueCommandCodec.onceHeaderBytes(publisher(message))
                 + QueueCommandCodec.publishHeaderBytes(targets)
@@ -101,11 +107,11 @@ public final class QueueIngress {
                         message.bodyBytes());
     }
 
-    /// Takes a message; it goes with [#flush].
+    /// Adds a message to the open batch. [#flush] proposes it.
     ///
-    /// @param targets queue and lane in turn, all of this group
-    /// @param durability when it is delivered and answered
-    /// @return its bytes, which the sink is told with the answer
+    /// @param targets pairs of queue id and priority, all in this group
+    /// @param durability the durability at which the message is delivered and confirmed
+    /// @return the message's size, which is passed to the sink with the outcome
     public int publish(
             OutgoingMessage message,
             long[] targets,
@@ -147,7 +153,7 @@ public final class QueueIngress {
         }
     }
 
-    /// The body goes in pieces, the last command makes it a message.
+    /// Sends the body as chunks, followed by a command that assembles the message.
     private void publishChunked(
             OutgoingMessage message,
             long[] targets,
@@ -173,7 +179,7 @@ public final class QueueIngress {
                 QueueCommandCodec.writeChunkHeader(target, process, upload);
                 target.put(body.slice(body.position(), chunkBytes));
                 body.position(body.position() + chunkBytes);
-                // Only the last command is answered: it fails if a piece is missing.
+                // Only the last command's outcome is reported. It fails if a chunk is missing.
                 batch.add(sink, NO_OP_LISTENER, 0, 0, durability);
                 chunks++;
             }
@@ -200,7 +206,7 @@ public final class QueueIngress {
         }
     }
 
-    /// The batch that takes a command of so many bytes. Under the lock.
+    /// Returns a batch with space for a command of this size. The caller holds `lock`.
     private PublishProposalBatch batchWithSpace(int bytes) {
         PublishProposalBatch batch = openBatch;
         if (batch == null || !batch.proposal.fits(bytes + QueueCommandCodec.NUMBERED_BYTES)) {
@@ -216,7 +222,7 @@ public final class QueueIngress {
         return batch;
     }
 
-    /// Sends off what was published as far as there is room; the rest follows by itself.
+    /// Proposes batches up to the in-flight limit. The rest follow automatically.
     public void flush() {
         synchronized (lock) {
             proposeBatches();
@@ -225,7 +231,7 @@ public final class QueueIngress {
 
     private void proposeBatches() {
         if (proposing) {
-            // A refusal is answered inside of propose.
+            // Reentrant call: a rejected proposal completes inside propose().
             return;
         }
         QueueCommandLog other = nextLog;
@@ -265,7 +271,8 @@ public final class QueueIngress {
         due.forEach(Runnable::run);
     }
 
-    /// Who waits for nothing more, now that this batch is answered. Under the lock.
+    /// Removes the waiters for which this was the last batch, and returns their callbacks. The
+    /// caller holds `lock`.
     private List<Runnable> releaseWaiters(long number) {
         List<Runnable> due = new ArrayList<>();
         for (Waiter waiter : waiters) {
@@ -277,11 +284,11 @@ public final class QueueIngress {
         return due;
     }
 
-    /// Waits for messages that were taken before this call and are not in their queues yet, whether
-    /// or not somebody waits for their confirms.
+    /// Waits for messages that were accepted before this call and are not in their queues yet,
+    /// whether or not their publishers use confirms.
     ///
-    /// @param callback runs, on any thread, when each of them is applied or refused
-    /// @return false if there are none: then `callback` does not run
+    /// @param callback runs on any thread, once each of them is applied or rejected
+    /// @return false if there are no such messages; `callback` then does not run
     public boolean awaitPendingPublishes(Runnable callback) {
         synchronized (lock) {
             int remaining = inFlight + fullBatches.size() + (openBatch == null ? 0 : 1);
@@ -292,9 +299,10 @@ public final class QueueIngress {
         }
     }
 
-    /// Sends commands that are no messages, at once and in one entry; they may use the disk's reserve.
+    /// Proposes commands other than publishes, at once and in one entry. They may use the reserved
+    /// disk space.
     ///
-    /// @param done told on the apply thread (or here) whether they are applied
+    /// @param done receives the outcome, on the apply thread or on the calling thread
     public void proposeControl(
             List<? extends QueueCommand> commands, Durability durability, Consumer<ProposalOutcome> done) {
         Proposal proposal = new Proposal(durability, done::accept);
@@ -311,10 +319,11 @@ public final class QueueIngress {
                 QueueCommandCodec.encode(command));
     }
 
-    /// Sends messages and other commands in one entry: all of it is applied, or none. They must fit one [Proposal].
+    /// Proposes messages and other commands in one entry, so that all or none are applied. They
+    /// must fit in one [Proposal].
     ///
-    /// @param numbered in front of it, or `null`
-    /// @param done told what became of it, with the replies in this order
+    /// @param numbered the entry's first command, or `null`
+    /// @param done receives the outcome, with the replies in the order of the commands
     public void proposeAtomically(
             QueueCommand.@Nullable Numbered numbered,
             List<TargetedMessage> messages,
@@ -332,12 +341,13 @@ public final class QueueIngress {
         log.propose(proposal);
     }
 
-    /// Sends what somebody has put together. Its order with proposals of other methods here is open.
+    /// Submits a proposal that the caller has built. Its order relative to the proposals of other
+    /// methods is undefined.
     public void propose(Proposal proposal) {
         log.propose(proposal);
     }
 
-    /// @param targets queue and lane in turn, all of one group
+    /// @param targets pairs of queue id and priority, all in one group
     public record TargetedMessage(OutgoingMessage message, long[] targets) {
 
         public int commandBytes() {
@@ -348,7 +358,7 @@ public final class QueueIngress {
             write(proposal.addInPlace(MachineId.QUEUES, QueueCommandCodec.VERSION, commandBytes()));
         }
 
-        /// Writes the publish command, of [#commandBytes].
+        /// Writes the publish command, whose size is [#commandBytes].
         public void write(ByteBuffer target) {
             writeOnceHeader(target, publisher(message), message);
             QueueCommandCodec.writePublishHeader(
@@ -357,7 +367,7 @@ public final class QueueIngress {
             message.copyBody(target);
         }
 
-        /// Bytes of the publish command of a message whose body goes in pieces.
+        /// Returns the size of the publish command if the body is sent as chunks.
         public int chunkedBytes() {
             return QueueCommandCodec.onceHeaderBytes(publisher(message))
                     + QueueCommandCodec.chunkedHeaderBytes(targets.length / 2)
@@ -368,7 +378,7 @@ public final class QueueIngress {
                             0);
         }
 
-        /// Writes that command, of [#chunkedBytes].
+        /// Writes the chunked publish command, whose size is [#chunkedBytes].
         public void writeChunked(ByteBuffer target, long process, long upload, int chunks) {
             writeOnceHeader(target, publisher(message), message);
             QueueCommandCodec.writeChunkedHeader(

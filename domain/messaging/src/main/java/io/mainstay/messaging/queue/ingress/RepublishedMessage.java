@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// A message that goes on from a queue, with other names and properties; its body is shared.
+/// A stored message that is published again, with another exchange, routing key or properties. It
+/// shares the original's body.
 public record RepublishedMessage(
         String exchange,
         String routingKey,
@@ -19,7 +20,7 @@ public record RepublishedMessage(
         long delayMs)
         implements OutgoingMessage {
 
-    /// It has been in a queue, so it is not its publisher who sends it now.
+    /// Returns `null`: the broker sends this message, not its original publisher.
     @Override
     public @Nullable PublishId publishId() {
         return null;

@@ -2,13 +2,14 @@ package io.mainstay.messaging.queue.ingress;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Names for what goes to the log in parts, different for each process and each thing. Thread-safe.
+/// Generates ids for messages and transactions that span several log entries. An id consists of a
+/// process id and a counter. Thread-safe.
 public final class UploadIdGenerator {
 
     private final long process;
     private final AtomicLong last = new AtomicLong();
 
-    /// @param process random for each process
+    /// @param process a random id of the process
     public UploadIdGenerator(long process) {
         this.process = process;
     }
@@ -17,7 +18,7 @@ public final class UploadIdGenerator {
         return process;
     }
 
-    /// A number that nothing else of this process has.
+    /// Returns a number that is unique within this process.
     public long next() {
         return last.incrementAndGet();
     }

@@ -1,4 +1,4 @@
-/// The way of messages and commands into the logs of raft groups with queues. Start at
+/// Batches messages and commands into proposals for the raft groups that host queues. Start at
 /// [QueueIngress].
 @NullMarked
 package io.mainstay.messaging.queue.ingress;

@@ -16,19 +16,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// One queue at its leader, as its [QueueDispatcher] and the sessions know it: a [LeaderQueue],
-/// whose messages go to one consumer each and are gone when they are settled, or a [StreamQueue],
-/// whose messages stay for everybody. Apply thread only.
+/// A queue on its leader, as its [QueueDispatcher] and the sessions see it. In a [LeaderQueue],
+/// each message goes to one consumer and is removed when settled. In a [StreamQueue], messages
+/// remain for all consumers. Apply thread only.
 abstract class AbstractLeaderQueue {
 
     final QueueDispatcher dispatcher;
     QueueView view;
     long wakeAtMs = Long.MAX_VALUE;
 
-    /// What is settled and not in the log yet; always empty for a stream.
+    /// Settlements that are not in the log yet. Always empty for a stream.
     final PendingSettlements settlements = new PendingSettlements();
 
-    /// Sessions that have, or had, consumers or messages in hand here.
+    /// The sessions that have, or had, consumers or unacked messages in this queue.
     private final Set<SessionOutbox> sessions = new HashSet<>();
 
     private long duplicatesBaseline;
@@ -44,109 +44,114 @@ abstract class AbstractLeaderQueue {
                 : new LeaderQueue(dispatcher, view);
     }
 
-    /// What it holds is known from now on, all of it since this node leads it.
+    /// Attaches replicated state that was created under this node's leadership.
     abstract void onOpened(QueueState opened);
 
-    /// What it holds was there before this node led it: none of it counts in [#stats].
+    /// Attaches state that predates this node's leadership. Its earlier activity is not counted in
+    /// [#stats].
     void onTakenOver(QueueState state) {
         duplicatesBaseline = state.duplicates();
         onOpened(state);
     }
 
-    /// The log went on.
+    /// Called after entries that affect this queue were applied.
     abstract void onApplied();
 
-    /// The queue is full and did not take a message.
+    /// Called when the queue was full and rejected a publish.
     abstract void onPublishRejected(RejectedMessage message);
 
-    /// Gives away what can be given; returns whether there is more to do at once.
+    /// Delivers as many messages as possible. Returns whether more work is ready at once.
     abstract boolean deliver();
 
-    /// The time has come for which it asked with [QueueDispatcher#wake].
+    /// Called at the time requested with [QueueDispatcher#wake].
     abstract void onWakeUp();
 
-    /// Somebody asked something of it.
+    /// Records that a client has used the queue.
     abstract void markUsed();
 
-    /// A new consumer; returns why there can be none such now, or `null`.
+    /// Adds a new consumer. Returns the rejection, or `null` on success.
     abstract TopologyOutcome.@Nullable Rejected addConsumer(QueueConsumerState consumer);
 
-    /// One that was subscribed before goes on with what it has in hand, in the place of who it was
-    /// then; otherwise as [#addConsumer].
+    /// Like [#addConsumer], for a consumer that resumes with its unacked messages and replaces its
+    /// previous instance.
     abstract TopologyOutcome.@Nullable Rejected resumeConsumer(QueueConsumerState consumer, ResumeState resume);
 
-    /// The holder keeps what it was given before.
+    /// Restores the owner's unacked messages from an earlier leader or session.
     ///
-    /// @param ranges first and last sequence of each
-    /// @param previous who it was then, if this node leads the queue since that time
+    /// @param ranges pairs of first and last sequence
+    /// @param previous the owner in the earlier session, if this node has led the queue since then
     abstract void restoreUnacked(DeliveryOwner owner, long[] ranges, @Nullable DeliveryOwner previous);
 
-    /// Ends the subscription; what it has in hand stays there.
+    /// Cancels the subscription. Its unacked messages stay unacked.
     ///
-    /// @param onDeleted runs, on any thread, when a queue that goes with its last consumer is gone
-    /// @return whether there is nothing to wait for: then `onDeleted` does not run
+    /// @param onDeleted runs on any thread, after an auto-delete queue that lost its last consumer
+    ///     is deleted
+    /// @return true if there is nothing to wait for; `onDeleted` then does not run
     abstract boolean removeConsumer(QueueConsumerState consumer, Runnable onDeleted);
 
-    /// The consumer's window has room again.
+    /// Called when the consumer's window has capacity again.
     abstract void onWindowOpened(QueueConsumerState consumer);
 
     abstract void get(BasicGetOwner getOwner, boolean autoAck, Consumer<GetOutcome> done);
 
-    /// Settles what the holder has in hand of these and was told of.
+    /// Settles the owner's unacked messages in this range that it has received.
     abstract void settle(DeliveryOwner owner, long first, long last, Settlement settlement);
 
-    /// Settles one delivery that the holder names, if it has it in hand.
+    /// Settles one delivery, if the owner has it unacked.
     abstract void settle(DeliveryOwner owner, long sequence, Settlement settlement);
 
-    /// Whether an acknowledgement must be in the log. If it need not, a transaction [settles][#settle(Holder, long, Settlement)] when it is committed.
+    /// Returns whether acks must be logged. If not, a transaction [settles][#settle(DeliveryOwner,
+    /// long, Settlement)] its messages after it has committed.
     abstract boolean logsAcks();
 
-    /// What the holder has in hand of this queue is taken from it, to be settled by its transaction; false if it has it not.
+    /// Takes an unacked message from its owner, so that the owner's transaction can settle it.
+    /// Returns false if the owner does not have it.
     abstract boolean takeForTransaction(DeliveryOwner owner, long sequence);
 
-    /// The transaction that took it is in the log: perhaps since an earlier attempt, which did not have that one in hand.
+    /// Called when the transaction that took the message is in the log. The logged entry may be an
+    /// earlier attempt that did not include this message.
     abstract void onTransactionCommitted(long sequence);
 
-    /// The transaction that took it failed: as if it had not been.
+    /// Requeues a message whose transaction failed.
     abstract void onTransactionFailed(long sequence);
 
-    /// What it would give next, and takes nothing.
+    /// Returns the next messages to be delivered, without removing them.
     ///
-    /// @param maxBytes of bodies, about
+    /// @param maxBytes an approximate limit on the body bytes
     abstract List<QueuePeek.PeekedEntry> peek(int max, long maxBytes);
 
-    /// Takes everything that is ready and tells how much that was.
+    /// Removes all ready messages and returns their count.
     abstract CountOutcome purge();
 
-    /// Its settings may be others now.
+    /// Called when the queue's settings may have changed.
     void onSettingsChanged() {
         markUsed();
     }
 
-    /// Why it may not be deleted on these conditions; empty if it may.
+    /// Returns the reason why the queue may not be deleted under these conditions; empty if it may.
     abstract String deleteBlocker(boolean ifUnused, boolean ifEmpty);
 
-    /// The session is gone: its consumers end and what it has in hand comes back.
+    /// Cancels a closed session's consumers and requeues its unacked messages.
     ///
-    /// @param countdown told of what takes longer: the deletion of a queue that loses its last
+    /// @param countdown tracks asynchronous work: the deletion of a queue that loses its last
     ///     consumer
     abstract void closeSession(SessionOutbox outbox, CompletionCountdown countdown);
 
-    /// The queue is gone, or nobody leads it. Ends with [#detachAllSessions].
+    /// Called when the queue is deleted or leadership is lost. Must end with [#detachAllSessions].
     abstract void shutDown(TopologyOutcome.Rejected rejection);
 
-    /// The session hears of the queue's end, and the queue of the session's.
+    /// Links the session and the queue, so that each is notified when the other closes.
     void attachSession(SessionOutbox session) {
         sessions.add(session);
         session.queues.add(this);
     }
 
-    /// The session is gone.
+    /// Unlinks a closed session.
     void detachSession(SessionOutbox session) {
         sessions.remove(session);
     }
 
-    /// Sessions may live much longer than queues.
+    /// Unlinks this queue from all sessions, which may outlive it by far.
     void detachAllSessions() {
         sessions.forEach(session -> session.queues.remove(this));
         sessions.clear();
@@ -154,7 +159,7 @@ abstract class AbstractLeaderQueue {
 
     abstract QueueStats stats();
 
-    /// What it had already and did not take again, since this node leads it.
+    /// Returns the number of duplicate publishes dropped since this node became the leader.
     long duplicates(QueueState state) {
         return state.duplicates() - duplicatesBaseline;
     }

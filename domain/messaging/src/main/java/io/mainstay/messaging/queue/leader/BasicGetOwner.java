@@ -1,6 +1,6 @@
 package io.mainstay.messaging.queue.leader;
 
-/// The messages that a session took one by one from a queue. Apply thread only.
+/// The owner of the unacked messages that a session fetched with `basic.get`. Apply thread only.
 final class BasicGetOwner extends DeliveryOwner {
 
     BasicGetOwner(SessionOutbox outbox) {
@@ -9,6 +9,7 @@ final class BasicGetOwner extends DeliveryOwner {
 
     @Override
     void onAckTimeout(long sequence, long timeoutMs) {
-        // Taken one by one, by nobody's subscription: it stays in hand until its channel ends.
+        // A basic.get has no consumer to notify. The message stays unacked until its channel
+        // closes.
     }
 }

@@ -2,16 +2,17 @@ package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.common.NumberedEnum;
 
-/// What became of a transaction's step in one raft group.
+/// The result of a transaction's step in one raft group.
 public enum CommitResult implements NumberedEnum {
     DONE(0),
-    /// A full queue did not take a message; all the rest is done.
+    /// A full queue rejected a message. Everything else was applied.
     REJECTED(1),
-    /// Nothing of it is done, or (a crash) perhaps all of it.
+    /// Nothing was applied or, after a crash, possibly everything.
     FAILED(2),
-    /// Likewise, since this node leads the group no more, or takes nothing at the moment: whoever leads it may be asked for it again, under the same number.
+    /// Like [#FAILED], because this node lost leadership or accepts no proposals at the moment. The
+    /// step may be retried on the current leader with the same number.
     NOT_LEADER(3),
-    /// Nothing of it is done, since the log does not know any more what its sender sent before.
+    /// Nothing was applied, because the state machine no longer knows the sender's earlier entries.
     UNKNOWN_SENDER(4);
 
     private final int number;

@@ -2,7 +2,8 @@ package io.mainstay.messaging.queue.leader;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Runs an action when everything that it waits for is done: the one thing that it was made for, and what was added meanwhile. Any thread.
+/// Runs an action when all tasks have completed: the initial one and any that were added later.
+/// Thread-safe.
 public final class CompletionCountdown {
 
     private final AtomicInteger remaining = new AtomicInteger(1);
@@ -12,9 +13,9 @@ public final class CompletionCountdown {
         this.whenDone = whenDone;
     }
 
-    /// Waits for one thing more; to be called before the last other one is done.
+    /// Adds a task. Must be called before the last of the other tasks completes.
     ///
-    /// @return to be run once, when it is done
+    /// @return a callback to run once, when the task completes
     public Runnable addTask() {
         remaining.incrementAndGet();
         return this::countDown;

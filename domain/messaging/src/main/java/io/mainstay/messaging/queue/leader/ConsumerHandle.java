@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// The event loop's end of a subscription; the apply thread's is [QueueConsumerState].
+/// The event loop's side of a subscription. The apply thread's side is [QueueConsumerState].
 final class ConsumerHandle implements QueueConsumer {
 
     private final QueueDispatcher dispatcher;
@@ -22,16 +22,17 @@ final class ConsumerHandle implements QueueConsumer {
     private final DeliveryListener listener;
     private final AtomicBoolean wakeupPending = new AtomicBoolean();
 
-    /// It was cancelled while nobody led the group, or perhaps before it began.
+    /// Set if the consumer was cancelled while the group had no leader, or possibly before it
+    /// started.
     private volatile boolean cancelled;
 
-    /// Deliveries that the listener was told of.
+    /// The number of deliveries passed to the listener.
     private long receivedCount;
 
-    /// `null`: it is new.
+    /// `null` for a new consumer.
     private final @Nullable ResumeState resumeState;
 
-    /// Whether it reads a stream from this node's copy, whoever leads.
+    /// Whether the consumer reads a stream from the local replica, regardless of the leader.
     private final boolean readsReplica;
 
     /// See [LocalQueueSession#resumePoint]. Event loop only.
@@ -63,7 +64,7 @@ final class ConsumerHandle implements QueueConsumer {
         this.readsReplica = readsReplica;
     }
 
-    /// A reader of a stream, of which this node has a copy.
+    /// Creates a consumer that reads a stream from the local replica.
     static ConsumerHandle forStreamReplica(
             QueueDispatcher dispatcher,
             QueueView stream,
@@ -73,7 +74,8 @@ final class ConsumerHandle implements QueueConsumer {
         return new ConsumerHandle(dispatcher, stream, spec, listener, outbox, null, true);
     }
 
-    /// What serves it; `null` if that is gone. Marks it for the turn. Apply thread.
+    /// Returns the queue that serves this consumer and marks it dirty; `null` if it no longer
+    /// exists. Apply thread only.
     private @Nullable AbstractLeaderQueue servingQueue() {
         return readsReplica ? dispatcher.streamReplicas().markAndGet(queue.id()) : dispatcher.markAndGet(queue.id());
     }
@@ -91,7 +93,7 @@ final class ConsumerHandle implements QueueConsumer {
         listener.onSubscribed(this);
     }
 
-    /// Who has in hand what this consumer was given.
+    /// Returns the owner of this consumer's unacked messages.
     DeliveryOwner owner() {
         return state;
     }
@@ -153,7 +155,8 @@ final class ConsumerHandle implements QueueConsumer {
         settle(settlement, target -> target.settle(state, first, last, settlement));
     }
 
-    /// An acknowledgement for which no delivery waits has time until the next turn: to wake the apply thread for it costs as much as a message.
+    /// Defers an ack to the next iteration unless a delivery waits for it. Waking the apply thread
+    /// costs as much as handling a message.
     private void settle(Settlement settlement, Consumer<AbstractLeaderQueue> work) {
         long received = receivedCount;
         dispatcher.submitLazily(
@@ -197,7 +200,7 @@ final class ConsumerHandle implements QueueConsumer {
     @Override
     public void claimWindowCredit(Runnable then) {
         if (readsReplica) {
-            // There may be no turns at this node: nobody waits for them.
+            // This node may be running no iterations, so do not wait for one.
             onWindowOpened();
             execute(then);
             return;
@@ -208,7 +211,7 @@ final class ConsumerHandle implements QueueConsumer {
                     if (target != null) {
                         target.onWindowOpened(state);
                     }
-                    // Told at the end of this turn, when the queue has given what it can.
+                    // Runs at the end of this iteration, after the queue has delivered what it can.
                     state.outbox.add(then);
                     dispatcher.markForFlush(state.outbox);
                 },
@@ -218,7 +221,7 @@ final class ConsumerHandle implements QueueConsumer {
     @Override
     public void cancel(Runnable done) {
         if (readsReplica) {
-            // It may not have begun.
+            // The subscription may not have started yet.
             cancelled = true;
             dispatcher.submit(() -> remove(done));
             return;

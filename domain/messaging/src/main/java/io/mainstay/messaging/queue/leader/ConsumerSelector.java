@@ -6,37 +6,38 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 
-/// The consumers of a queue in the order in which they are served: higher priority first, among
-/// equals the one that was served longest ago.
+/// Selects the consumer for a queue's next delivery: the highest priority first, then the least
+/// recently served.
 ///
-/// One that has no room is not asked again before [#unpark]: however many wait for room, a delivery
-/// looks at few of them.
+/// A consumer without capacity is parked until [#unpark], so a delivery checks few consumers
+/// however many are blocked.
 final class ConsumerSelector {
 
     private static final Comparator<QueueConsumerState> BY_PRIORITY =
             Comparator.comparingInt((QueueConsumerState consumer) -> consumer.spec.priority()).reversed();
 
-    /// Of each priority in the order in which they came.
+    /// All consumers, by priority and then in subscription order.
     private final TreeSet<QueueConsumerState> all =
             new TreeSet<>(BY_PRIORITY.thenComparingLong(consumer -> consumer.arrival));
 
-    /// Those that may have room, of each priority the one that was served longest ago first.
+    /// The consumers that may have capacity, by priority and then least recently served first.
     private final TreeSet<QueueConsumerState> candidates =
             new TreeSet<>(BY_PRIORITY.thenComparingLong(consumer -> consumer.lastServed));
 
     private long lastOrder;
     private int exclusiveCount;
 
-    /// Who was served alone last.
+    /// The most recent single active consumer.
     private @Nullable QueueConsumerState singleActive;
 
     void add(QueueConsumerState consumer) {
         add(consumer, lastOrder + 1);
     }
 
-    /// One that was there before this leader, or under another session: it keeps its place among the others.
+    /// Adds a consumer that resumes from an earlier leader or session. It keeps its place in the
+    /// subscription order.
     ///
-    /// @param arrival that it had; whoever comes too late for it is the last
+    /// @param arrival its previous place; if that is taken, the consumer goes last
     void add(QueueConsumerState consumer, long arrival) {
         consumer.arrival = arrival;
         lastOrder = Math.max(lastOrder, arrival);
@@ -77,14 +78,15 @@ final class ConsumerSelector {
         return List.copyOf(all);
     }
 
-    /// It has something in hand that an earlier leader gave it.
+    /// Called for a consumer that has unacked messages from an earlier leader.
     void onResumedWithUnacked(QueueConsumerState consumer) {
         if (singleActive == null) {
             singleActive = consumer;
         }
     }
 
-    /// The one who is served alone: the first of the highest priority that came, as soon as the one before has nothing in hand; `null` until then.
+    /// Returns the single active consumer: the earliest one of the highest priority. Returns `null`
+    /// while its predecessor still has unacked messages.
     private @Nullable QueueConsumerState singleActive() {
         QueueConsumerState first = all.isEmpty() ? null : all.first();
         if (singleActive != first && singleActive != null && singleActive.unackedCount > 0) {
@@ -95,7 +97,8 @@ final class ConsumerSelector {
         return first;
     }
 
-    /// Takes room for a delivery at the next consumer that has some; `null` if nobody has.
+    /// Reserves capacity for a delivery on the next consumer that has some. Returns `null` if none
+    /// has.
     @Nullable QueueConsumerState acquireNext(int bytes, boolean singleActive) {
         if (singleActive) {
             QueueConsumerState active = singleActive();
@@ -112,7 +115,8 @@ final class ConsumerSelector {
         return null;
     }
 
-    /// Whether somebody would take a message; takes nothing. Those who have no room ask again when they have some.
+    /// Returns whether any consumer would accept a message, without reserving capacity. Parked
+    /// consumers trigger an iteration when they regain capacity.
     boolean hasCapacity(boolean singleActive) {
         if (singleActive) {
             QueueConsumerState active = singleActive();
@@ -142,7 +146,7 @@ final class ConsumerSelector {
         }
     }
 
-    /// It settled something, or its window opened.
+    /// Called when the consumer has settled a message or its window has opened.
     void unpark(QueueConsumerState consumer) {
         if (consumer.parked) {
             consumer.parked = false;

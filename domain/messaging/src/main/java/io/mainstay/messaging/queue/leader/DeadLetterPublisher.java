@@ -30,16 +30,19 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The messages of a queue that die: each is published to the dead letter exchange, and settled in its queue only when that is durable. So a crash in
-/// between makes a second dead letter rather than none. Apply thread only.
+/// Publishes a queue's dead letters to its dead letter exchange. A message is settled in its queue
+/// only after the dead letter is durable, so a crash in between duplicates the dead letter instead
+/// of losing it. Apply thread only.
 final class DeadLetterPublisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterPublisher.class);
 
-    /// Dying messages at a time; what expires, or is too much, waits in its queue as long, and of what was rejected no more letters are on their way.
+    /// The maximum number of dead letters in progress. At the limit, expired and overflowing
+    /// messages stay in their queue, and the dead letters of consumer rejects wait to be published.
     private static final int MAX_PENDING = 1_024;
 
-    /// Refused messages that wait: their publishers know that they were refused, so what comes beyond is gone.
+    /// The maximum number of rejected publishes that wait. Further ones are dropped; their
+    /// publishers already know of the rejection.
     private static final int MAX_REJECTED = 65_536;
 
     private final QueueDispatcher dispatcher;
@@ -48,7 +51,7 @@ final class DeadLetterPublisher {
     private int inFlight;
     private boolean loading;
 
-    /// @param rejected the message, if the queue did not take it: then it has no sequence
+    /// @param rejected the message, if the queue rejected the publish; it then has no sequence
     private record PendingDeadLetter(long sequence, DeadLetterReason reason, @Nullable RejectedMessage rejected) {}
 
     DeadLetterPublisher(QueueDispatcher dispatcher, LeaderQueue queue) {
@@ -65,7 +68,7 @@ final class DeadLetterPublisher {
         drain();
     }
 
-    /// The queue is full and did not take it.
+    /// Dead-letters a publish that the full queue rejected.
     void add(RejectedMessage message) {
         if (waiting.size() < MAX_REJECTED) {
             waiting.add(new PendingDeadLetter(ReadyMessages.NONE, DeadLetterReason.MAX_LENGTH, message));
@@ -95,7 +98,7 @@ final class DeadLetterPublisher {
         }
     }
 
-    /// Reader thread.
+    /// Reader thread only.
     private void load(PendingDeadLetter next, QueueEntry entry, long[] chunks) {
         try {
             ByteBuffer bytes = dispatcher.messageLoader().load(entry, chunks);
@@ -160,7 +163,7 @@ final class DeadLetterPublisher {
                                 },
                                 queue);
                     } else {
-                        // Where the next queue is full it is gone, as in RabbitMQ.
+                        // If the target queue is full, the message is dropped, as in RabbitMQ.
                         endSpan(
                                 span,
                                 outcome == PublishOutcome.CONFIRMED
@@ -240,7 +243,7 @@ final class DeadLetterPublisher {
         try {
             return MessageProperties.ofStored(message.storedProperties());
         } catch (FieldTableException e) {
-            // Checked when it was published.
+            // The properties were validated at publish time.
             throw new IllegalStateException(e);
         }
     }

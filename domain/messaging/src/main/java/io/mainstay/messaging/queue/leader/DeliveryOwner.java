@@ -1,6 +1,6 @@
 package io.mainstay.messaging.queue.leader;
 
-/// Who has messages in hand. Apply thread only.
+/// An owner of unacked messages: a consumer, or a session that uses `basic.get`. Apply thread only.
 abstract class DeliveryOwner {
 
     static final long[] NONE = {};
@@ -12,28 +12,31 @@ abstract class DeliveryOwner {
         this.outbox = outbox;
     }
 
-    /// Hears that a delivery has waited too long for its settlement. It stays in hand: whoever hears of it gives it back.
+    /// Called when a delivery has exceeded the consumer timeout. The message stays unacked; the
+    /// notified listener requeues it.
     abstract void onAckTimeout(long sequence, long timeoutMs);
 
-    /// Whether it can mean this delivery when it settles a range: one that is still on its way to it, it does not. Who names a delivery knows it.
+    /// Returns whether settling a range covers this delivery, which it does not while the delivery
+    /// is still in transit. Settling a single sequence needs no such check.
     boolean hasReceived(long sequence) {
         return true;
     }
 
-    /// It has that delivery no more.
+    /// Called when the owner no longer has this delivery.
     void onReleased(long sequence) {}
 
-    /// Its client has that delivery in hand, and somebody else settled or got the message: it takes room until the client lets go of it.
+    /// Called when the client still has this delivery unacked, but another owner has settled or
+    /// received the message. It counts against the prefetch limit until the client settles it.
     void onDeliveryLost(long sequence) {}
 
-    /// The client lets go of what [another one has done][#onDeliveryLost].
+    /// Called when the client settles a [lost delivery][#onDeliveryLost].
     ///
-    /// @return whether there is more room
+    /// @return whether this freed capacity
     boolean releaseLost(long sequence) {
         return false;
     }
 
-    /// What [others have done][#onDeliveryLost] between these.
+    /// Returns the [lost deliveries][#onDeliveryLost] from `first` to `last`.
     long[] lostBetween(long first, long last) {
         return NONE;
     }

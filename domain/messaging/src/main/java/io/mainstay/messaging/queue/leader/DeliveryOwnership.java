@@ -5,25 +5,27 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
-/// Whose word on a delivered message counts. After a change of leader or of session somebody may speak of a message that another one has by now, or that is ready
-/// again. Apply thread only.
+/// Decides which consumer owns an unacked message after a failover or a session change. A client
+/// may then claim or settle a message that another consumer has by now, or that is ready again.
+/// Apply thread only.
 final class DeliveryOwnership {
 
     private final UnackedMessages unacked;
     private final ConsumerSelector consumers;
     private final LongPredicate takeReady;
 
-    /// @param takeReady takes a message that is ready and may have been delivered before; false if it is none such
+    /// @param takeReady removes a ready message that may have been delivered before; returns false
+    ///     if there is no such message
     DeliveryOwnership(UnackedMessages unacked, ConsumerSelector consumers, LongPredicate takeReady) {
         this.unacked = unacked;
         this.consumers = consumers;
         this.takeReady = takeReady;
     }
 
-    /// The holder says that it has these messages.
+    /// Restores the messages that the owner reports as unacked.
     ///
-    /// @param ranges pairs of first and last
-    /// @param previousOwner who held them in its former session
+    /// @param ranges pairs of first and last sequence
+    /// @param previousOwner the owner in the previous session
     void restore(DeliveryOwner owner, long[] ranges, @Nullable DeliveryOwner previousOwner) {
         for (int i = 0; i < ranges.length; i += 2) {
             for (long sequence = ranges[i]; sequence <= ranges[i + 1]; sequence++) {
@@ -39,9 +41,9 @@ final class DeliveryOwnership {
         }
     }
 
-    /// Hands over those from `first` to `last` that the holder may speak of.
+    /// Passes each sequence from `first` to `last` that the owner may settle to `action`.
     void forEachReceived(DeliveryOwner owner, long first, long last, LongConsumer action) {
-        // Unsigned: between lanes the difference may be more than a signed number holds.
+        // Compare unsigned: across priority levels, the difference can overflow a signed long.
         if (!owner.outbox.exactSettlements && Long.compareUnsigned(last - first, unacked.size()) > 0) {
             unacked.between(first, last).forEach(sequence -> acceptIfReceived(owner, sequence, action));
             for (long sequence : owner.lostBetween(first, last)) {
@@ -60,9 +62,11 @@ final class DeliveryOwnership {
         }
     }
 
-    /// The holder has done with a message. Returns whether that counts: then the message is neither ready nor in anybody's hand.
+    /// Releases a message that the owner has settled. Returns whether the settlement is valid; if
+    /// so, the message is neither ready nor unacked any more.
     ///
-    /// @param acknowledged which counts, too, if it was given to another one since, or is about to be
+    /// @param acknowledged whether this is an ack, which is also valid if the message has been
+    ///     redelivered to another consumer or is about to be
     boolean trySettle(DeliveryOwner owner, long sequence, boolean acknowledged) {
         DeliveryOwner currentOwner = unacked.ownerOf(sequence);
         if (currentOwner == owner) {

@@ -7,25 +7,26 @@ import io.mainstay.messaging.queue.state.QueueState;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What a queue may deliver: numbers of which a later leader will know that they may have been. Apply thread only.
+/// Reserves message numbers in the log before they are delivered, so that a later leader knows
+/// which messages to mark as redelivered. Apply thread only.
 final class DeliveryReservations {
 
-    /// A reservation reaches so far ahead, and is renewed when half is used.
+    /// A reservation covers this many messages, and is renewed when half of it is used.
     private static final long RESERVE_AHEAD = 8_192;
 
     private final QueueDispatcher dispatcher;
     private final long queue;
 
-    /// What was asked for and is not applied yet, by lane.
+    /// The end of the requested reservation, which may not be applied yet, by priority.
     private final Map<Integer, Long> requested = new HashMap<>();
 
-    /// @param queue its id
+    /// @param queue the queue's id
     DeliveryReservations(QueueDispatcher dispatcher, long queue) {
         this.dispatcher = dispatcher;
         this.queue = queue;
     }
 
-    /// Whether the message may be delivered. Asks for more in time.
+    /// Returns whether the message may be delivered. Extends the reservation before it runs out.
     boolean ensureReserved(QueueState state, long sequence) {
         int priority = MessageSequence.priority(sequence);
         long number = MessageSequence.number(sequence);

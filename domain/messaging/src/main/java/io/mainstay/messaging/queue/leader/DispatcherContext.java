@@ -18,73 +18,79 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What dispatchers need of the world around their group.
+/// The services that a [QueueDispatcher] needs from outside its raft group.
 public interface DispatcherContext {
 
-    /// Monotonic time, to measure with.
+    /// Returns monotonic time, for measuring durations.
     long monotonicMs();
 
-    /// Queues whose publishers are held back.
+    /// Returns the queues whose publishers are throttled.
     ThrottledQueues throttledQueues();
 
-    /// [QueueDispatcher#tick] is called again within milliseconds. Cheap, any thread.
+    /// Requests a call of [QueueDispatcher#tick] within milliseconds. Cheap; any thread.
     default void requestTick() {}
 
-    /// How long a consumer may keep a delivery unsettled, for queues that do not say so themselves; 0: for ever.
+    /// Returns how long a delivery may stay unacked in queues without a timeout of their own; 0 for
+    /// no limit.
     long consumerTimeoutMs();
 
     TopologyView topologyView();
 
-    /// `null`: nothing is traced.
+    /// Returns `null` if tracing is disabled.
     default @Nullable MessageSpanFactory tracer() {
         return null;
     }
 
-    /// The queues that live in that group, by the present topology.
+    /// Returns the queues that the current topology assigns to the group.
     Collection<QueueView> queuesOf(int group);
 
-    /// Sends commands that are no messages into the log of a group.
+    /// Proposes commands other than publishes to a group.
     void proposeControl(int group, List<QueueCommand> commands, Durability durability, Consumer<ProposalOutcome> done);
 
-    /// Publishes to queues of any groups. The listener is told on the apply thread, in a turn of `dispatcher`.
+    /// Publishes to queues of any group. The listener runs on the apply thread, in an iteration of
+    /// `dispatcher`.
     void publish(
             OutgoingMessage message,
             List<QueueView> targets,
             PublishListener listener,
             QueueDispatcher dispatcher);
 
-    /// As [QueueIngress#awaitPendingPublishes].
+    /// See [QueueIngress#awaitPendingPublishes].
     boolean awaitPendingPublishes(int group, Runnable callback);
 
-    /// A way to queues of any groups whose answers come on the apply thread, in turns of `dispatcher`. It needs no end.
+    /// Opens a session for publishing to queues of any group. Its callbacks run on the apply
+    /// thread, in iterations of `dispatcher`. It need not be closed.
     QueueSession openPublishSession(QueueDispatcher dispatcher);
 
-    /// Deletes a queue for a reason of its own (auto-delete, expiry). `done` runs on any thread when it is gone or could not be deleted.
+    /// Deletes an auto-delete or expired queue. `done` runs on any thread, whether or not the
+    /// deletion succeeded.
     void deleteQueue(QueueView view, Runnable done);
 
-    /// Runs work that reads from the disk.
+    /// Runs a task that reads from disk.
     void executeRead(Runnable work);
 
-    /// Asks other nodes what clients have in hand that an earlier leader of the group gave them:
-    /// [LocalQueueSession#resume] and [LocalQueueSession#restoreUnacked] tell it.
+    /// Requests from other nodes the unacked messages that their clients received from an earlier
+    /// leader. They arrive through [LocalQueueSession#resume] and
+    /// [LocalQueueSession#restoreUnacked].
     ///
-    /// @param callback runs, on any thread, when all have told or are gone
-    /// @return false if there are none: then `callback` does not run
+    /// @param callback runs on any thread, once every node has reported or is down
+    /// @return false if there are no other nodes; `callback` then does not run
     default boolean awaitUnackedRecovery(int group, Runnable callback) {
         return false;
     }
 
-    /// Whether another node leads the group: whoever asks for its queues need not wait here.
+    /// Returns whether another node is the group's leader, so that requests need not wait here.
     default boolean hasRemoteLeader(int group) {
         return false;
     }
 
-    /// Numbers of a queue after a turn.
+    /// Reports a queue's stats after an iteration.
     void reportStats(QueueView queue, QueueStats stats);
 
-    /// Numbers of a stream's readers that this node serves from its copy, whoever leads.
+    /// Reports the stats of the stream consumers that this node serves from its replica, regardless
+    /// of the leader.
     default void reportReplicaStats(QueueView stream, QueueStats readers) {}
 
-    /// The queue is gone.
+    /// Removes the stats of a deleted queue.
     void removeStats(long queue);
 }

@@ -5,36 +5,37 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 
-/// What a [QueueDispatcher] is asked to do in its turns, in order. Requests wait until this node
-/// leads the raft group; what waits for that too long is refused.
+/// The ordered task queue of a [QueueDispatcher]. Requests wait until this node is the raft group's
+/// leader, and are rejected if that takes too long.
 final class DispatcherInbox {
 
-    /// What clients ask of queues that nobody leads waits so long: a group that can be rebuilt is back in a second or two.
+    /// The time that client requests wait for a leader. A group that can be rebuilt recovers in a
+    /// second or two.
     private static final long LEADER_WAIT_TIMEOUT_MS = 10_000;
 
     private static final long NEVER = -1;
 
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-    /// Written on the apply thread, to `true` with the inbox locked only.
+    /// Written on the apply thread. Set to `true` only while holding the lock on `tasks`.
     private volatile boolean leader;
 
-    /// Since when the ticker sees that this node does not lead the group.
+    /// The time at which the ticker first saw that this node is not the leader.
     private long notLeaderSinceMs = NEVER;
 
     enum Kind {
         ORDINARY,
-        /// Of something that was there before this node led the group, or before a session: others wait for it.
+        /// Restores state from an earlier leader or session. Other requests wait for it.
         RESUME,
-        /// Of something that is gone with the leadership: waits for nobody.
+        /// Closes something that ends with the leadership anyway. Does not wait for a leader.
         TEARDOWN,
-        /// Waits for nobody, nor for what clients have in hand.
+        /// Waits neither for a leader nor for the recovery of unacked messages.
         URGENT
     }
 
     private record Request(Runnable work, Runnable reject, Kind kind) implements Runnable {
 
-        /// Refuses it, if all are to be refused or it waits for nobody.
+        /// Rejects the request if `all` is set or its kind does not wait for a leader.
         boolean rejectIf(boolean all) {
             if (all || kind == Kind.TEARDOWN || kind == Kind.URGENT) {
                 QueueDispatcher.runSafely(reject);
@@ -49,7 +50,7 @@ final class DispatcherInbox {
         }
     }
 
-    /// Whether this node leads the group. Any thread.
+    /// Returns whether this node is the group's leader. Any thread.
     boolean isLeader() {
         return leader;
     }
@@ -68,22 +69,22 @@ final class DispatcherInbox {
         return tasks.isEmpty();
     }
 
-    /// Runs with the next turn, whoever leads. Any thread.
+    /// Adds a task that runs in the next iteration, regardless of the leader. Any thread.
     void add(Runnable work) {
         tasks.add(work);
     }
 
-    /// Runs once this node leads the group. Any thread.
+    /// Adds a request that runs once this node is the leader. Any thread.
     ///
-    /// @param reject runs in the place of `work`, on any thread
+    /// @param reject runs instead of `work`, on any thread
     void add(Runnable work, Runnable reject, Kind kind) {
         tasks.add(new Request(work, reject, kind));
     }
 
-    /// Refuses what nobody will do. The ticker's thread.
+    /// Rejects the requests that this node will not run. Ticker thread only.
     ///
-    /// @param nowMs monotonic
-    /// @param noLeadershipExpected whether this node will not lead the group soon
+    /// @param nowMs monotonic time
+    /// @param noLeadershipExpected whether this node will not become the leader soon
     void rejectOverdue(long nowMs, BooleanSupplier noLeadershipExpected) {
         if (leader) {
             notLeaderSinceMs = NEVER;
@@ -97,17 +98,17 @@ final class DispatcherInbox {
         }
         boolean all = nowMs - notLeaderSinceMs >= LEADER_WAIT_TIMEOUT_MS || noLeadershipExpected.getAsBoolean();
         synchronized (tasks) {
-            // Locked: of what one session asked, either all is done by the new leader, or what came
-            // before its farewell knows of it.
+            // The lock ensures that either the new leader runs all of a session's requests, or the
+            // requests before its teardown see that the session has ended.
             if (!leader) {
                 tasks.removeIf(work -> work instanceof Request request && request.rejectIf(all));
             }
         }
     }
 
-    /// Does what can be done. Apply thread.
+    /// Runs the tasks that can run now. Apply thread only.
     ///
-    /// @param recovering what clients have in hand is not known yet: only what tells it is done
+    /// @param recovering whether unacked messages are being recovered; ordinary requests then wait
     void run(boolean recovering) {
         if (leader && !recovering) {
             for (Runnable work = tasks.poll(); work != null; work = tasks.poll()) {

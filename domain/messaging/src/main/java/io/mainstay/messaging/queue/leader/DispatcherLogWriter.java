@@ -10,19 +10,20 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// What the turns of a [QueueDispatcher] have to write to the log: what was settled, and other
-/// commands of its queues. One list of commands is under way at a time, so that what comes
-/// meanwhile goes together. Apply thread only.
+/// Writes the settlements and other commands from a [QueueDispatcher]'s iterations to the log. At
+/// most one batch is in flight, so commands that arrive meanwhile share the next one. Apply thread
+/// only.
 final class DispatcherLogWriter {
 
-    /// Acknowledgements wait so long for others. Nobody is told that they are in the log: after a crash their messages come again, marked as redelivered.
+    /// The time that acks linger to be batched. No client waits for an ack to be logged: after a
+    /// crash, its message is redelivered and marked as such.
     private static final long ACK_LINGER_MS = 10;
 
-    /// Likewise where the group has copies: each entry costs questions, answers and syncs on all their nodes, and the next leader is told by other nodes what their clients
-    /// acknowledged lately.
+    /// The linger time in a replicated group. Each entry costs requests, responses and syncs on all
+    /// replicas, and after a failover the other nodes report their clients' recent acks.
     private static final long REPLICATED_ACK_LINGER_MS = 40;
 
-    /// Bytes of commands in a proposal; the rest goes with the next one.
+    /// The maximum command bytes per proposal. The rest goes into the next one.
     private static final long MAX_PROPOSAL_BYTES = 512 << 10;
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -31,7 +32,7 @@ final class DispatcherLogWriter {
     private final List<QueueCommand> commands = new ArrayList<>();
     private final Set<AbstractLeaderQueue> settling = new LinkedHashSet<>();
 
-    /// When the oldest acknowledgement that is not in the log came.
+    /// The arrival time of the oldest ack that is not in the log.
     private long settlingSinceMs = NEVER;
 
     private long lingerMs = ACK_LINGER_MS;
@@ -46,13 +47,13 @@ final class DispatcherLogWriter {
         commands.add(command);
     }
 
-    /// The queue has something settled.
+    /// Records that the queue has pending settlements.
     void onSettled(AbstractLeaderQueue queue) {
         settling.add(queue);
         flushRequested |= queue.settlements.shouldFlush() || RejectLimits.of(queue.view.settings()).isLimited();
     }
 
-    /// What is settled goes with this turn.
+    /// Logs the pending settlements in this iteration, without lingering.
     void flushSettlements() {
         flushRequested = true;
     }
@@ -71,7 +72,7 @@ final class DispatcherLogWriter {
         settling.remove(queue);
     }
 
-    /// Writes what is to be written now, if nothing is under way.
+    /// Proposes the commands that are due, unless a batch is in flight.
     void proposeIfDue() {
         if (inFlight || commands.isEmpty() && !areSettlementsDue()) {
             return;
@@ -102,8 +103,9 @@ final class DispatcherLogWriter {
                 sent, durability(sent), outcome -> dispatcher.submit(() -> onProposalCompleted(sent, outcome)));
     }
 
-    /// A power cut may take an acknowledgement: the message comes again, marked, as a durable queue's reservation is on the disk before anything is delivered
-    /// by it.
+    /// Syncs only for a durable queue's reservation. A power failure may lose an ack, but the
+    /// message is then redelivered and marked, because its reservation was on disk before the
+    /// delivery.
     private Durability durability(List<QueueCommand> sent) {
         for (QueueCommand command : sent) {
             if (command instanceof QueueCommand.Reserve reserve) {
@@ -137,7 +139,7 @@ final class DispatcherLogWriter {
     private void onProposalCompleted(List<QueueCommand> sent, ProposalOutcome outcome) {
         inFlight = false;
         if (dispatcher.isLeader() && !(outcome instanceof ProposalOutcome.Applied)) {
-            // Nothing is lost by settling twice.
+            // Settling is idempotent, so a retry is safe.
             dispatcher.runAt(
                     dispatcher.nowMs() + QueueDispatcher.RETRY_BACKOFF_MS, () -> sent.forEach(this::requeue));
         }

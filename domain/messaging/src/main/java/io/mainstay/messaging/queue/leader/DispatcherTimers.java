@@ -3,8 +3,8 @@ package io.mainstay.messaging.queue.leader;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/// What a [QueueDispatcher] does at a time, in the turn after it. Apply thread only, but for
-/// [#isDue].
+/// The timers of a [QueueDispatcher]. Each runs in the first iteration after its time. Apply thread
+/// only, except for [#isDue].
 final class DispatcherTimers {
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -14,10 +14,10 @@ final class DispatcherTimers {
 
     private volatile long nextMs = NEVER;
 
-    /// @param survivesLeaderChange whether it is due whoever leads then
+    /// @param survivesLeaderChange whether the timer fires regardless of the leader
     private record Timer(long atMs, boolean survivesLeaderChange, Runnable work) {}
 
-    /// Whether there is to be a turn. Any thread.
+    /// Returns whether an iteration is due. Any thread.
     boolean isDue(long nowMs) {
         return nextMs <= nowMs;
     }
@@ -28,7 +28,7 @@ final class DispatcherTimers {
         requestIterationAt(atMs);
     }
 
-    /// There is to be a turn at that time, at the latest.
+    /// Requests an iteration no later than the given time.
     void requestIterationAt(long atMs) {
         nextMs = Math.min(nextMs, atMs);
     }
@@ -44,7 +44,7 @@ final class DispatcherTimers {
         nextMs = next == null ? NEVER : next.atMs;
     }
 
-    /// This node leads no more: what does not last is nobody's business here.
+    /// Cancels the timers that apply only while this node is the leader.
     void cancelLeaderTimers() {
         timers.removeIf(timer -> !timer.survivesLeaderChange);
     }

@@ -31,16 +31,18 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// One queue at its leader: who consumes, what is ready, what is in hand. Apply thread only.
+/// A classic or quorum queue on its leader: its consumers, ready messages and unacked messages.
+/// Apply thread only.
 ///
-/// A message is ready, or in hand of a holder, or dying (on its way to a dead letter exchange), or settled; it is settled here at once and in the log a
-/// moment later.
+/// A message is ready, unacked, being dead-lettered, or settled. A settlement takes effect here at
+/// once and reaches the log shortly afterwards.
 final class LeaderQueue extends AbstractLeaderQueue {
 
-    /// Deliveries in one turn: other queues have theirs.
+    /// Limits the deliveries per iteration, so that other queues are not starved.
     private static final int MAX_DELIVERIES_PER_ITERATION = 1_000;
 
-    /// Messages that go for their age or number in one turn: other queues have theirs.
+    /// Limits the expired or overflowing messages dropped per iteration, so that other queues are
+    /// not starved.
     static final int MAX_DROPS_PER_ITERATION = 4_096;
 
     private @Nullable QueueState state;
@@ -49,7 +51,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     private final UnackedMessages unacked;
     private final DeliveryOwnership ownership;
 
-    /// How often messages came back that did so under this leader.
+    /// The return counts of messages that were requeued under this leader.
     private final Map<Long, Integer> returnCounts = new HashMap<>();
 
     private final QueueReadAhead readAhead;
@@ -60,7 +62,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     private long cachedSequence;
     private final BooleanSupplier demand = this::hasDemand;
 
-    /// What cannot be read.
+    /// The sequences of messages that cannot be read.
     private final Set<Long> unreadable = new LinkedHashSet<>();
 
     private final PendingGets gets;
@@ -119,7 +121,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         ReadyMessages messages = ready;
         if (messages != null) {
             published += messages.refresh();
-            // Who waits for a message gets it, however few the queue may keep.
+            // A waiting consumer gets the message, however low the queue's length limit is.
             if (consumers.isEmpty() && gets.isEmpty()) {
                 dropOverflow(messages);
             }
@@ -134,9 +136,10 @@ final class LeaderQueue extends AbstractLeaderQueue {
         }
     }
 
-    /// Lets the oldest messages go that are too many, [#MAX_DROPS_PER_ITERATION] at most.
+    /// Drops the oldest messages that exceed the queue's limits, at most
+    /// [#MAX_DROPS_PER_ITERATION].
     ///
-    /// @return whether there are more of them: the next turn goes on
+    /// @return whether more remain for the next iteration
     private boolean dropOverflow(ReadyMessages messages) {
         QueueSettings settings = view.settings();
         if (settings.overflow() != QueueSettings.Overflow.DROP_HEAD || dispatcher.isRecovering()) {
@@ -147,7 +150,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 || settings.maxBytes() >= 0 && messages.bytes() > settings.maxBytes()) {
             long sequence = messages.oldest();
             if (sequence == ReadyMessages.NONE || deadLetters.isFull()) {
-                // The dead letters under way call again.
+                // The dead letters in flight trigger another iteration.
                 return false;
             }
             if (left-- == 0) {
@@ -182,12 +185,13 @@ final class LeaderQueue extends AbstractLeaderQueue {
         }
     }
 
-    /// The message cannot be read: it stays until the queue is purged.
+    /// Records a message that cannot be read. It remains until the queue is purged.
     void markUnreadable(long sequence) {
         unreadable.add(sequence);
     }
 
-    /// Remembered until another one is asked for: each turn asks for the first, and a queue that lags behind may not have it in the heap.
+    /// Returns a message's index entry and caches it. Each iteration needs the head entry, whose
+    /// block may not be in the heap if the queue has a backlog.
     QueueEntry entry(long sequence) {
         QueueEntry entry = cachedEntry;
         if (entry == null || sequence != cachedSequence) {
@@ -232,7 +236,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
             return false;
         }
         int left = MAX_DELIVERIES_PER_ITERATION;
-        // Where nobody has room, nothing is looked at or read: such a queue takes no heap.
+        // If no consumer has capacity, read nothing, so that such a queue uses no heap.
         boolean hasDemand = messages.count() == 0 || hasDemand();
         while (left > 0 && hasDemand && (!gets.isEmpty() || !consumers.isEmpty())) {
             long sequence = messages.peek();
@@ -241,13 +245,14 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 break;
             }
             if (readAhead.removeIfUnreadable(sequence)) {
-                // It stays in the queue and is not delivered by this leader.
+                // The message stays in the queue, but this leader does not deliver it.
                 messages.take(sequence);
                 unreadable.add(sequence);
                 continue;
             }
             QueueEntry entry = entry(sequence);
-            // A new message is offered once, however short it may live: who waits for it gets it.
+            // A new message is offered once, however short its TTL, so that a waiting consumer gets
+            // it.
             if (messages.wasOffered(sequence) && expiry.isExpired(entry)) {
                 if (!expire(messages, sequence)) {
                     break;
@@ -261,7 +266,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
             }
             if (body == null) {
                 updateThrottle(messages);
-                // Goes on in a moment: what waits for that has not expired for want of a consumer.
+                // Delivery resumes shortly. Do not expire messages now: they have a consumer.
                 return false;
             }
             if (!deliverOne(messages, sequence, entry, body)) {
@@ -280,7 +285,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
         return more;
     }
 
-    /// Whether somebody would take a message now. Consumers who have no room make the queue's turn when they have some.
+    /// Returns whether a consumer or a `basic.get` would accept a message now. Consumers without
+    /// capacity trigger an iteration when they regain it.
     private boolean hasDemand() {
         return !gets.isEmpty() || consumers.hasCapacity(view.settings().singleActiveConsumer());
     }
@@ -295,7 +301,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
     private boolean deliverOne(ReadyMessages messages, long sequence, QueueEntry entry, ByteBuffer body) {
         boolean wasDelivered = messages.isRedelivered(sequence);
         int returns = returnCount(sequence);
-        // Consumers first: had the message come before the question, one of them would have it.
+        // Consumers come first: one of them would have the message had it arrived before the
+        // basic.get.
         QueueConsumerState consumer =
                 consumers.acquireNext(entry.bodyBytes(), view.settings().singleActiveConsumer());
         if (consumer != null) {
@@ -313,7 +320,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
         Delivery delivery = new Delivery(sequence, wasDelivered, returns, new StoredMessage(body));
         recordDelivery(get.owner, sequence, get.autoAck, wasDelivered);
         if (view.type() == QueueView.Type.CLASSIC) {
-            // As in RabbitMQ, whose quorum queues count what has expired and is still there.
+            // Matches RabbitMQ, where only quorum queues count expired messages that are not yet
+            // removed.
             expiry.expireHeads(messages);
         }
         long left = messages.count();
@@ -339,9 +347,9 @@ final class LeaderQueue extends AbstractLeaderQueue {
         return reservations.ensureReserved(Check.present(state, "queue"), sequence);
     }
 
-    // --- time ------------------------------------------------------------------------------------
+    // --- expiry ---------------------------------------------------------------------------------
 
-    /// The message goes for its age, unless too many dead letters are under way.
+    /// Expires the message. Returns false if too many dead letters are in progress.
     boolean expire(ReadyMessages messages, long sequence) {
         if (deadLetters.isFull()) {
             return false;
@@ -355,7 +363,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
     void onWakeUp() {
         unacked.checkTimeouts();
         if (dispatcher.isRecovering()) {
-            // Its consumers may be about to say that they are there.
+            // The queue's consumers may be about to resume.
             dispatcher.wake(this, dispatcher.nowMs() + QueueDispatcher.RETRY_BACKOFF_MS);
         } else if (consumers.isEmpty() && !isClosed()) {
             expiry.deleteIfUnused();
@@ -375,12 +383,12 @@ final class LeaderQueue extends AbstractLeaderQueue {
         expiry.markUsed();
     }
 
-    // --- what clients ask ------------------------------------------------------------------------
+    // --- client requests ------------------------------------------------------------------------
 
     private TopologyOutcome.@Nullable Rejected checkExclusive(ConsumerSpec consumer) {
         boolean rejected =
                 view.settings().singleActiveConsumer()
-                        // RabbitMQ's quorum queues do not look at it, and one is served alone
+                        // RabbitMQ's quorum queues ignore the flag, and only one consumer is active
                         // anyway.
                         ? consumer.exclusive() && view.type() != QueueView.Type.QUORUM
                         : consumers.hasExclusive()
@@ -421,7 +429,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         }
         restoreUnacked(consumer, resume.unacked(), previous);
         if (previous != null) {
-            // What did not arrive, before anything that stands behind it.
+            // Requeue the deliveries that never arrived, before any later message is delivered.
             for (long sequence : unacked.ownedBy(previous)) {
                 unacked.remove(sequence);
                 requeue(sequence);
@@ -534,7 +542,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         dropOverflow(messages);
     }
 
-    /// How often it came back, with what is not in the log yet.
+    /// Returns how often the message was requeued, including returns that are not logged yet.
     int returnCount(long sequence) {
         Integer known = returnCounts.get(sequence);
         return known != null
@@ -571,7 +579,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         }
         gets.failAll(rejection);
         dispatcher.throttledQueues().set(view.id(), false);
-        // Timers, readers and sessions may still know it: there is nothing left for them.
+        // Timers, readers and sessions may still reference this queue, so release its state.
         unacked.clear();
         unreadable.clear();
         readAhead.close();
@@ -615,7 +623,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         return ifEmpty && ready != null && ready.count() > 0 ? "not empty" : "";
     }
 
-    /// Whether the message is there and not settled.
+    /// Returns whether the message exists and is not settled.
     boolean contains(long sequence) {
         QueueState current = state;
         long number = MessageSequence.number(sequence);
@@ -625,10 +633,10 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 && current.levelOf(sequence).nextLive(number) == number;
     }
 
-    /// Its dead letter is stored; it is done with.
+    /// Settles a message whose dead letter is stored.
     void onDeadLettered(long sequence) {
         settlements.add(sequence);
-        // After a crash before that the dead letter would be there twice.
+        // A crash before the settlement is logged would duplicate the dead letter.
         dispatcher.flushSettlements();
     }
 

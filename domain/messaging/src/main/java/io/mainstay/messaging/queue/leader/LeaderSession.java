@@ -17,22 +17,24 @@ import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What one connection asks the queues of one raft group, at whoever leads it: on this node, or on another. What it asks of one queue happens in order, and every answer
-/// comes on the connection's event loop. Messages take another way, by the group's log.
+/// One connection's session with the queues of one raft group, on the group's leader, which may be
+/// local or remote. Requests for one queue run in order, and all responses arrive on the
+/// connection's event loop. Publishes bypass the session and go to the group's log.
 ///
-/// Any thread may ask; what one [consumer][QueueConsumer] is told comes from the event loop only.
+/// Callable from any thread. A [consumer][QueueConsumer] may be called from the event loop only.
 public interface LeaderSession {
 
     /// See [io.mainstay.messaging.api.QueueSession#consume].
     QueueConsumer consume(QueueView queue, ConsumerSpec spec, DeliveryListener listener);
 
-    /// Whether a queue that seems empty to [#get] waits by itself for what this node's clients published before.
+    /// Returns whether [#get] on an empty queue itself waits for earlier publishes of this node's
+    /// clients.
     boolean awaitsPendingPublishes();
 
     /// See [io.mainstay.messaging.api.QueueSession#get].
     void get(QueueView queue, boolean autoAck, Consumer<GetOutcome> done);
 
-    /// Settles what [#get] gave, in that order.
+    /// Settles messages from [#get], in the given order.
     void settleGot(QueueView queue, long[] sequences, Settlement settlement);
 
     /// See [io.mainstay.messaging.api.QueueSession#peek].
@@ -49,21 +51,23 @@ public interface LeaderSession {
     /// See [io.mainstay.messaging.api.QueueSession#inspect].
     void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed);
 
-    /// Whether the queue may be deleted on these conditions: told what is ready in it, or the objection. Nothing happens to it.
+    /// Checks whether the queue may be deleted under these conditions, without changing it. `done`
+    /// receives the number of ready messages, or the rejection.
     void checkDelete(QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done);
 
-    /// The step of a transaction in this raft group.
+    /// Commits a transaction's step in this raft group.
     ///
-    /// @param settles deliveries of this session
-    /// @param done told on any thread
+    /// @param settles settlements of this session's deliveries
+    /// @param done runs on any thread
     void commit(
             List<TargetedMessage> messages,
             List<PendingSettlement> settles,
             Durability durability,
             Consumer<CommitResult> done);
 
-    /// Ends consumers and returns what is in hand.
+    /// Cancels the consumers and requeues the unacked messages.
     ///
-    /// @param done runs, on any thread, when that is so, and queues that live as long as they are consumed are deleted
+    /// @param done runs on any thread, once that is complete and the affected auto-delete queues
+    ///     are deleted
     void close(Runnable done);
 }

@@ -24,8 +24,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
-/// [LeaderSession] for a raft group of this node: what is asked runs in turns of the group's
-/// [QueueDispatcher].
+/// A [LeaderSession] for a raft group hosted on this node. Requests run in iterations of the
+/// group's [QueueDispatcher].
 public final class LocalQueueSession implements LeaderSession {
 
     private final QueueIngress ingress;
@@ -34,7 +34,7 @@ public final class LocalQueueSession implements LeaderSession {
     private final SessionOutbox outbox;
     private final BasicGetOwner getOwner;
 
-    /// @param ingress of the same raft group
+    /// @param ingress the ingress of the same raft group
     /// @param executor the connection's event loop
     public LocalQueueSession(QueueIngress ingress, QueueDispatcher dispatcher, Executor executor) {
         this(ingress, dispatcher, executor, false);
@@ -48,7 +48,8 @@ public final class LocalQueueSession implements LeaderSession {
         this.getOwner = new BasicGetOwner(outbox);
     }
 
-    /// For a session that outlives this leader, and settles nothing but what its client was given.
+    /// Creates a session for a client that can outlive this leader and settles only messages that
+    /// it has received.
     public static LocalQueueSession resumable(QueueIngress ingress, QueueDispatcher dispatcher, Executor executor) {
         return new LocalQueueSession(ingress, dispatcher, executor, true);
     }
@@ -60,9 +61,10 @@ public final class LocalQueueSession implements LeaderSession {
         return handle;
     }
 
-    // --- going on --------------------------------------------------------------------------------
+    // --- resuming -------------------------------------------------------------------------------
 
-    /// As [#consume], of one that was subscribed before. What it has in hand stays there, as far as nobody else was given it.
+    /// Like [#consume], for a consumer that was subscribed before. It keeps its unacked messages,
+    /// unless they were redelivered to another consumer.
     public QueueConsumer resume(
             QueueView queue, ConsumerSpec spec, DeliveryListener listener, ResumeState resumeState) {
         ConsumerHandle handle =
@@ -71,10 +73,10 @@ public final class LocalQueueSession implements LeaderSession {
         return handle;
     }
 
-    /// These were taken one by one, at whichever leader, and are not settled.
+    /// Restores unacked messages that the client fetched with `basic.get`, from any leader.
     ///
-    /// @param ranges first and last sequence of each
-    /// @param previous an earlier session of this node that may have them in hand, or `null`
+    /// @param ranges pairs of first and last sequence
+    /// @param previous an earlier session on this node that may own them, or `null`
     public void restoreUnacked(QueueView queue, long[] ranges, @Nullable LocalQueueSession previous) {
         BasicGetOwner previousOwner = previous == null ? null : previous.getOwner;
         dispatcher.requestResume(
@@ -87,7 +89,8 @@ public final class LocalQueueSession implements LeaderSession {
                 () -> {});
     }
 
-    /// The place of a consumer that this session has: of a reader of a stream the offset that it began with, of others when they came. For the next leader.
+    /// Returns the value that the next leader needs to resume a consumer of this session: a stream
+    /// consumer's start offset, or another consumer's place in the subscription order.
     public static long resumePoint(QueueConsumer consumer) {
         return ((ConsumerHandle) consumer).resumePoint();
     }
@@ -191,7 +194,7 @@ public final class LocalQueueSession implements LeaderSession {
         commit(messages, settles, durability, null, done);
     }
 
-    /// As above, of a transaction that is sent again until it is answered.
+    /// Commits a step of a transaction that is retried until it has a result.
     public void commit(
             List<TargetedMessage> messages,
             List<PendingSettlement> settles,
@@ -202,8 +205,8 @@ public final class LocalQueueSession implements LeaderSession {
                 .start();
     }
 
-    /// Runs `work` on the dispatcher, or `rejection` on the event loop if there is no such queue
-    /// any more, or nobody leads it.
+    /// Runs `work` on the dispatcher. Reports a rejection on the event loop instead if the queue no
+    /// longer exists or has no leader.
     private void request(QueueView queue, Consumer<AbstractLeaderQueue> work, Consumer<Rejected> rejection) {
         dispatcher.request(
                 () -> {
@@ -225,11 +228,11 @@ public final class LocalQueueSession implements LeaderSession {
         try {
             executor.execute(event);
         } catch (RejectedExecutionException e) {
-            // The event loop has ended, and its connections with it.
+            // The event loop has shut down and closed its connections.
         }
     }
 
-    /// Ends the session, whose client goes on elsewhere: what it asked and has no answer yet is not done.
+    /// Closes the session because its client has moved to another. Pending requests are dropped.
     public void abandon() {
         outbox.close();
         close(() -> {});

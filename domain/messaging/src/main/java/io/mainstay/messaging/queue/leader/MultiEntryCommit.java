@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// The step of a transaction in one raft group that is too large for one entry of the log: its commands are held there, a proposal after the other, and a last command
-/// makes all of them happen. If it does not come they are dropped, and nobody has seen them. Apply thread only.
+/// Commits a transaction's step in one raft group when it is too large for one log entry. Its
+/// commands are proposed in batches and held by the state machine, and a final command applies them
+/// all. Without that command they expire, and no consumer has seen them. Apply thread only.
 final class MultiEntryCommit {
 
-    /// Proposals under way at a time, so that a large transaction takes little memory and leaves room for others.
+    /// Limits the proposals in flight, so that a large transaction uses little memory and does not
+    /// starve others.
     private static final int MAX_IN_FLIGHT = 2;
 
     private final QueueDispatcher dispatcher;
@@ -37,12 +39,12 @@ final class MultiEntryCommit {
     private final Runnable onUnknown;
     private final AtomicBoolean completed = new AtomicBoolean();
 
-    /// What is to go next and found no room in the proposal before.
+    /// The next message and command, which did not fit in the previous proposal.
     private @Nullable TargetedMessage message;
 
     private @Nullable QueueCommand command;
 
-    /// The body of [#message] that is not proposed yet, if it goes in pieces.
+    /// The part of the body of [#message] that is not proposed yet, if the body is chunked.
     private @Nullable ByteBuffer body;
 
     private long upload;
@@ -51,9 +53,9 @@ final class MultiEntryCommit {
     private int inFlight;
     private @Nullable CommitResult failure;
 
-    /// @param numbered in front of the last command, or `null`
-    /// @param done told, on the apply thread, what became of it
-    /// @param onUnknown told in its place, on any thread, if nobody leads the group any more
+    /// @param numbered precedes the final command; may be `null`
+    /// @param done receives the result, on the apply thread
+    /// @param onUnknown runs instead of `done`, on any thread, if leadership was lost
     MultiEntryCommit(
             QueueDispatcher dispatcher,
             QueueIngress ingress,
@@ -89,7 +91,7 @@ final class MultiEntryCommit {
                             outcome -> dispatcher.request(() -> onPartCompleted(outcome), this::onLeadershipLost),
                             Proposal.MAX_BYTES);
             while (addNext(proposal)) {
-                // Until there is no room, or nothing left.
+                // Fill the proposal until it is full or nothing remains.
             }
             inFlight++;
             ingress.propose(proposal);
@@ -191,7 +193,8 @@ final class MultiEntryCommit {
         command = commands.hasNext() ? commands.next() : null;
     }
 
-    /// All parts are in the log, or some are and the rest is given up: their room on the disk is given back then.
+    /// Proposes the final command. It commits if all parts are in the log. After a failure it
+    /// aborts, which frees the parts' disk space.
     private void proposeCommit() {
         int count = failure == null ? heldCount : -1;
         QueueCommand last = new QueueCommand.CommitHeld(process, transaction, count);
@@ -207,7 +210,8 @@ final class MultiEntryCommit {
         }
     }
 
-    /// Nobody leads the group any more: nothing is known of the transaction, and nobody shall wait for it. Any thread.
+    /// Reports an unknown outcome after leadership was lost, so that the caller does not wait
+    /// forever. Any thread.
     private void onLeadershipLost() {
         if (completed.compareAndSet(false, true)) {
             onUnknown.run();

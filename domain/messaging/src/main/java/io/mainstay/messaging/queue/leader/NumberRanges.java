@@ -4,20 +4,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Numbers in order, as ranges that do not touch each other: what follows each other takes no more than one of them, however much comes back at once.
+/// A sorted set of numbers, stored as non-adjacent ranges. A run of consecutive numbers takes as
+/// little space as one number, however many messages are requeued at once.
 public final class NumberRanges {
 
     /// No number.
     static final long NONE = -1;
 
-    /// First to last.
+    /// Maps the first number of each range to its last.
     private final TreeMap<Long, Long> ranges = new TreeMap<>();
 
     public boolean isEmpty() {
         return ranges.isEmpty();
     }
 
-    /// The lowest one.
+    /// Returns the lowest number.
     long first() {
         return ranges.firstKey();
     }
@@ -27,7 +28,7 @@ public final class NumberRanges {
         return range != null && range.getValue() >= number;
     }
 
-    /// The lowest one from `number` on, or [#NONE].
+    /// Returns the lowest number that is at least `number`, or [#NONE].
     long next(long number) {
         if (contains(number)) {
             return number;
@@ -36,7 +37,7 @@ public final class NumberRanges {
         return next == null ? NONE : next;
     }
 
-    /// @return false if it was there
+    /// @return false if the number was already present
     public boolean add(long number) {
         Map.Entry<Long, Long> before = ranges.floorEntry(number);
         if (before != null && before.getValue() >= number) {
@@ -52,7 +53,7 @@ public final class NumberRanges {
         return true;
     }
 
-    /// @return whether it was there
+    /// @return whether the number was present
     public boolean remove(long number) {
         Map.Entry<Long, Long> range = ranges.floorEntry(number);
         if (range == null || range.getValue() < number) {
@@ -69,7 +70,7 @@ public final class NumberRanges {
         return true;
     }
 
-    /// First and last of each range.
+    /// Returns the ranges as pairs of first and last number.
     public long[] toArray() {
         long[] all = new long[2 * ranges.size()];
         int index = 0;
@@ -80,7 +81,8 @@ public final class NumberRanges {
         return all;
     }
 
-    /// Takes away what lies between these numbers, and notes first and last of each range of it.
+    /// Removes the numbers from `first` to `last`, and appends the removed ranges to `removed` as
+    /// pairs of first and last number.
     public void removeBetween(long first, long last, List<Long> removed) {
         Map.Entry<Long, Long> range = ranges.floorEntry(first);
         if (range == null || range.getValue() < first) {

@@ -8,25 +8,26 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/// Those who want one message of a queue and have no answer yet. Apply thread only.
+/// The `basic.get` requests of a queue that have no response yet. Apply thread only.
 ///
-/// Who publishes without a confirm and looks with another channel finds it: the queue is empty only when it has what was published before.
+/// The queue is reported as empty only after all earlier publishes are applied. A client that
+/// publishes without confirms and gets on another channel therefore finds its message.
 final class PendingGets {
 
     private final QueueDispatcher dispatcher;
     private final LeaderQueue queue;
     private final ArrayDeque<Get> waiting = new ArrayDeque<>();
 
-    /// Somebody who wants one message.
+    /// One `basic.get` request.
     static final class Get {
         final BasicGetOwner owner;
         final boolean autoAck;
         private final Consumer<GetOutcome> done;
 
-        /// Since it found nothing, and what was published before is not in the queue yet.
+        /// The queue was empty, and earlier publishes are not applied yet.
         private boolean awaitingPublishes;
 
-        /// What was published before is in the queue.
+        /// All earlier publishes are applied.
         private boolean publishesApplied;
 
         private Get(BasicGetOwner owner, boolean autoAck, Consumer<GetOutcome> done) {
@@ -35,7 +36,7 @@ final class PendingGets {
             this.done = done;
         }
 
-        /// It is told with the other events of its session.
+        /// Sends the response together with the session's other events.
         void respond(GetOutcome outcome) {
             owner.outbox.add(() -> done.accept(outcome));
         }
@@ -55,12 +56,12 @@ final class PendingGets {
         dispatcher.markForFlush(owner.outbox);
     }
 
-    /// The next one, who is to be answered.
+    /// Removes and returns the next request. The caller must respond to it.
     @Nullable Get poll() {
         return waiting.poll();
     }
 
-    /// The queue has nothing: tells those who waited for what was published before them.
+    /// Responds with "empty" to the requests that no longer wait for earlier publishes.
     ///
     /// @param onEmptyResponse runs for each of them
     void onQueueEmpty(Runnable onEmptyResponse) {
@@ -87,11 +88,11 @@ final class PendingGets {
 
     private void respondAndFlush(Get get, GetOutcome outcome) {
         get.respond(outcome);
-        // It may have waited since turns ago.
+        // The request may date from an earlier iteration, so mark its outbox again.
         dispatcher.markForFlush(get.owner.outbox);
     }
 
-    /// The session is gone.
+    /// Drops the requests of a closed session.
     void removeSession(SessionOutbox outbox) {
         waiting.removeIf(get -> get.owner.outbox == outbox);
     }

@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// What is settled and not yet in the log: ranges, joined where they touch as they come.
+/// Settlements that are not in the log yet, as ranges. Consecutive sequences are merged as they are
+/// added.
 final class PendingSettlements {
 
     private long[] ranges = new long[16];
@@ -33,12 +34,12 @@ final class PendingSettlements {
         return size == 0;
     }
 
-    /// There is so much that it should wait for no more.
+    /// Returns whether the batch is large enough to log without lingering.
     boolean shouldFlush() {
         return size >= QueueCommandCodec.MAX_LONGS / 2;
     }
 
-    /// Takes everything as commands.
+    /// Removes all settlements and returns them as commands.
     List<QueueCommand> drain(long queue) {
         List<QueueCommand> commands = new ArrayList<>();
         int max = QueueCommandCodec.MAX_LONGS & ~1;
@@ -51,7 +52,7 @@ final class PendingSettlements {
         return commands;
     }
 
-    /// Takes back what could not be logged.
+    /// Adds back the settlements of a command that could not be logged.
     void restore(QueueCommand.Settle settle) {
         long[] more = settle.ranges();
         for (int i = 0; i < more.length; i += 2) {

@@ -2,7 +2,8 @@ package io.mainstay.messaging.queue.leader;
 
 import java.util.function.BooleanSupplier;
 
-/// A queue that goes by itself. The topology may take no changes for a moment: then it is tried again. Apply thread only.
+/// Deletes an auto-delete or expired queue. Retries, because the topology may be briefly unable to
+/// accept changes. Apply thread only.
 final class QueueAutoDeleter {
 
     private static final long RETRY_BACKOFF_MS = 1_000;
@@ -16,9 +17,9 @@ final class QueueAutoDeleter {
         this.queue = queue;
     }
 
-    /// @param stillDue whether it is still to go when it is tried again
-    /// @param onAttempted runs, on any thread, after the first time
-    /// @return false if it is under way already: then `onAttempted` does not run
+    /// @param stillDue checked before each retry: whether the queue should still be deleted
+    /// @param onAttempted runs on any thread, after the first attempt
+    /// @return false if a deletion is already pending; `onAttempted` then does not run
     boolean start(BooleanSupplier stillDue, Runnable onAttempted) {
         if (pending) {
             return false;

@@ -20,31 +20,30 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// The step of a transaction in one raft group, with its messages and acknowledgements. What is
-/// returned or rejected follows once that is applied. A step that does not fit an entry of the log
-/// goes in parts ([MultiEntryCommit]).
+/// Commits a transaction's messages and acks in one raft group. Requeues and rejects follow once
+/// those are applied. A step that exceeds one log entry uses a [MultiEntryCommit].
 final class QueueCommitStep {
 
     private final QueueDispatcher dispatcher;
     private final QueueIngress ingress;
 
-    /// Who has in hand what the session took one by one.
+    /// The owner of the session's unacked `basic.get` messages.
     private final BasicGetOwner getOwner;
 
     private final List<TargetedMessage> messages;
     private final List<PendingSettlement> settles;
     private final Durability durability;
 
-    /// `null`: it is not sent again.
+    /// `null` if the step is never retried.
     private final @Nullable Numbered numbered;
 
     private final Consumer<CommitResult> done;
     private final List<AckedMessage> acked = new ArrayList<>();
 
-    /// Settled when the rest is applied.
+    /// Settlements that run after the rest has been applied.
     private final List<PendingSettlement> deferred = new ArrayList<>();
 
-    /// What was in hand of a queue.
+    /// An unacked message that this transaction acks.
     private record AckedMessage(AbstractLeaderQueue queue, long sequence) {}
 
     QueueCommitStep(
@@ -70,10 +69,10 @@ final class QueueCommitStep {
         dispatcher.request(this::commit, () -> done.accept(CommitResult.NOT_LEADER));
     }
 
-    /// Apply thread.
+    /// Apply thread only.
     private void commit() {
         if (getOwner.outbox.isClosed()) {
-            // The session goes on elsewhere, and asks there.
+            // The session has moved and retries the commit there.
             done.accept(CommitResult.NOT_LEADER);
             return;
         }
@@ -148,12 +147,12 @@ final class QueueCommitStep {
         };
     }
 
-    /// Apply thread.
+    /// Apply thread only.
     private void onCommitted(CommitResult result) {
         if (result != CommitResult.DONE && result != CommitResult.REJECTED) {
             for (AckedMessage item : acked) {
-                // Whoever leads the queue anew knows nothing of it, and has it among its messages
-                // if it is not settled after all.
+                // A new leader does not know about this ack. It still has the message, unless the
+                // commit was applied after all.
                 item.queue.onTransactionFailed(item.sequence);
                 dispatcher.markDirty(item.queue);
             }

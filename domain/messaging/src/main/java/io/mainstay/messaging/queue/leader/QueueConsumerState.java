@@ -7,33 +7,35 @@ import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongHashSet;
 
-/// One consumer of a queue, as its dispatcher sees it. Apply thread only.
+/// The dispatcher's state of one consumer. Apply thread only.
 final class QueueConsumerState extends DeliveryOwner {
 
     final ConsumerHandle handle;
     final ConsumerSpec spec;
     private final DeliveryListener listener;
 
-    /// Of a reader of a stream, for people who look; otherwise -1.
+    /// A stream consumer's next offset, for monitoring; -1 for other consumers.
     volatile long nextOffset = -1;
 
-    /// Of [ConsumerSelector]: when it came, and when it was served last.
+    /// The order in which the consumer subscribed, and in which it was last served. Maintained by
+    /// [ConsumerSelector].
     long arrival;
 
     long lastServed;
 
-    /// Of [ConsumerSelector]: it had no room when it was asked last.
+    /// Whether the consumer had no capacity at the last check. Maintained by [ConsumerSelector].
     boolean parked;
 
-    /// A delivery waits until this consumer settles something.
+    /// Whether a delivery is waiting for this consumer to settle a message.
     private volatile boolean blocked;
 
-    /// Deliveries so far, and the highest sequence among them.
+    /// The number of deliveries so far, and the highest sequence among them.
     private long deliveryCount;
 
     private long highestSequence = Long.MIN_VALUE;
 
-    /// Deliveries that came behind higher ones and that the consumer had not heard of when it settled last: by sequence, the how many-th that was.
+    /// Deliveries that followed higher sequences and that the consumer had not received when it
+    /// last settled. Maps each sequence to the delivery count at which it was sent.
     private final Long2LongHashMap outOfOrder = new Long2LongHashMap(-1);
 
     /// See [#onDeliveryLost].
@@ -46,7 +48,7 @@ final class QueueConsumerState extends DeliveryOwner {
         this.listener = listener;
     }
 
-    /// Takes room for a delivery, if there is any.
+    /// Reserves capacity for a delivery, if there is any.
     boolean tryAcquire(int bytes) {
         return isBelowPrefetch() && (spec.window() == null || spec.window().tryAcquire(bytes));
     }
@@ -66,7 +68,7 @@ final class QueueConsumerState extends DeliveryOwner {
         return true;
     }
 
-    /// A delivery waits until it settles something.
+    /// Records that a delivery is waiting for this consumer to settle a message.
     void markBlocked() {
         blocked = true;
     }
@@ -91,7 +93,7 @@ final class QueueConsumerState extends DeliveryOwner {
         outbox.addDelivery(listener, () -> handle.onDelivered(delivery));
     }
 
-    /// The consumer settles, and had heard of so many deliveries when it did.
+    /// Called when the consumer settles, with the number of deliveries it had received by then.
     void onDeliveriesReceived(long deliveries) {
         if (!outOfOrder.isEmpty()) {
             outOfOrder.values().removeIfLong(deliveryNumber -> deliveryNumber <= deliveries);
@@ -103,7 +105,7 @@ final class QueueConsumerState extends DeliveryOwner {
         return outOfOrder.isEmpty() || !outOfOrder.containsKey(sequence);
     }
 
-    /// It comes to this consumer again as another delivery.
+    /// If this consumer gets the message again, that is a new delivery.
     @Override
     void onReleased(long sequence) {
         if (!outOfOrder.isEmpty()) {
@@ -139,7 +141,7 @@ final class QueueConsumerState extends DeliveryOwner {
         outbox.add(() -> handle.onSubscribed(resumePoint));
     }
 
-    /// @param unavailable the queue may be led again, here or elsewhere
+    /// @param unavailable whether the queue may get a leader again, on this node or another
     void notifyCancelled(String reason, boolean unavailable) {
         outbox.add(unavailable ? () -> listener.onQueueUnavailable(handle, reason) : () -> listener.onCancelled(handle, reason));
     }

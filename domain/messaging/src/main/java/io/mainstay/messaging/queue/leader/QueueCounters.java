@@ -2,7 +2,7 @@ package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.messaging.api.QueueDetails;
 
-/// What monitoring asks of a queue beside its stats, see [QueueDetails]. Apply thread only.
+/// A queue's additional monitoring counters; see [QueueDetails]. Apply thread only.
 final class QueueCounters {
 
     private long deliveredNoAck;
@@ -21,13 +21,13 @@ final class QueueCounters {
         }
     }
 
-    /// That many asked for a message, and there was none.
+    /// Counts `basic.get` requests that found the queue empty.
     void recordEmptyGets(int gets) {
         getEmpty += gets;
     }
 
-    /// @param blocked whether messages wait for consumers to have room
-    /// @param nowMs monotonic
+    /// @param blocked whether messages are waiting for consumer capacity
+    /// @param nowMs monotonic time
     void recordBlocked(boolean blocked, long nowMs) {
         if (blocked && blockedSinceMs < 0) {
             blockedSinceMs = nowMs;

@@ -36,19 +36,20 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// Gives the messages of one data group to consumers, as long as this node leads the group.
+/// Delivers the messages of one data group to consumers while this node is the group's leader.
 ///
-/// Everything here runs on the group's apply thread: after entries were applied, and when somebody asked for something ([#submit]). A turn does what was
-/// asked, gives away what is ready, hands each session what is for it, and logs what was settled: one command list under way at a time, so that what is
-/// settled meanwhile goes together, and acknowledgements wait a moment for others.
+/// All work runs on the group's apply thread, in iterations that follow applied entries or a call
+/// to [#submit]. An iteration runs the submitted tasks, delivers ready messages, flushes each
+/// session's events and logs settlements. At most one batch of commands is in flight, so
+/// settlements made meanwhile are batched. Acks also linger briefly.
 public final class QueueDispatcher implements QueueStateListener, DelayedExchangeContext {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueDispatcher.class);
 
-    /// How often there is a tick at least.
+    /// The maximum interval between ticks.
     public static final int IDLE_TICK_MS = 50;
 
-    /// What could not be logged, or not dead-lettered, is tried again after so long.
+    /// The delay before a failed proposal or dead letter is retried.
     static final long RETRY_BACKOFF_MS = 100;
 
     private static final long NEVER = -1;
@@ -71,13 +72,14 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
     /// See [#requestIterationAfter]. Written by the apply thread.
     private volatile long iterationAfterMs = Long.MAX_VALUE;
 
-    /// Counts the times when this node began to lead.
+    /// Incremented on each change of this node's leadership.
     private int leadershipEpoch;
 
-    /// What clients have in hand is not known yet: nothing is given away, and what they ask waits.
+    /// True while the clients' unacked messages are being recovered. Nothing is delivered
+    /// meanwhile, and client requests wait.
     private boolean recovering;
 
-    /// The highest id of a queue that the log knows, or is about to.
+    /// The highest queue id that is in the log or about to be.
     private volatile long newestQueue = Long.MIN_VALUE;
 
     private boolean iterating;
@@ -94,7 +96,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
 
     // --- for queues ------------------------------------------------------------------------------
 
-    /// The raft group's time, by which entries are stamped and is judged what is due.
+    /// Returns the raft group's time, which timestamps entries and determines what is due.
     @Override
     public long nowMs() {
         return group.timeMs();
@@ -117,7 +119,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         return context.topologyView();
     }
 
-    /// `null`: nothing is traced.
+    /// Returns `null` if tracing is disabled.
     @Nullable MessageSpanFactory traces() {
         return context.tracer();
     }
@@ -127,7 +129,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         return messageLoader;
     }
 
-    /// What queues may keep in the heap.
+    /// Returns the heap budget of queues.
     QueueMemory memory() {
         return machine.memory();
     }
@@ -136,21 +138,22 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         context.publish(message, targets, listener, this);
     }
 
-    /// Waits for messages that were published before and that the log does not have yet.
+    /// Waits for earlier publishes that are not in the log yet.
     ///
-    /// @param callback runs in a turn once they are in their queues, or refused
-    /// @return false if there are none: then `callback` does not run
+    /// @param callback runs in an iteration, once they are stored in their queues or rejected
+    /// @return false if there are none; `callback` then does not run
     boolean awaitPendingPublishes(Runnable callback) {
         return context.awaitPendingPublishes(group.id(), () -> submit(callback));
     }
 
-    /// The queue deletes itself. `done` runs on the apply thread, also if it could not; if nobody
-    /// leads the group any more, `onUnavailable` runs in its place, on any thread.
+    /// Deletes a queue on its own initiative. `done` runs on the apply thread, even if the deletion
+    /// failed. If leadership was lost, `onUnavailable` runs instead, on any thread.
     void deleteQueue(QueueView view, Runnable done, Runnable onUnavailable) {
         context.deleteQueue(view, () -> requestTeardown(done, onUnavailable));
     }
 
-    /// Sends a command into the log at once, beside what is logged at the end of turns. `done` runs on any thread.
+    /// Proposes a command at once, separately from the batch at the end of an iteration. `done`
+    /// runs on any thread.
     @Override
     public void proposeControl(QueueCommand command, Consumer<ProposalOutcome> done) {
         proposeControl(List.of(command), Durability.QUORUM_FSYNC, done);
@@ -160,12 +163,12 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         context.proposeControl(group.id(), commands, durability, done);
     }
 
-    /// Why nothing can be asked of a queue of this group. Any thread.
+    /// Returns the rejection for requests while this group is unavailable. Any thread.
     TopologyOutcome.Rejected inaccessibleRejection(QueueView queue) {
         return QueueRejections.inaccessible(queue, group.name());
     }
 
-    /// Whether this node leads the group. Any thread.
+    /// Returns whether this node is the group's leader. Any thread.
     public boolean isLeader() {
         return inbox.isLeader();
     }
@@ -183,7 +186,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         logWriter.add(command);
     }
 
-    /// What is settled goes to the log with this turn.
+    /// Logs the pending settlements in this iteration, without lingering.
     void flushSettlements() {
         logWriter.flushSettlements();
     }
@@ -192,7 +195,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         outboxes.add(outbox);
     }
 
-    /// Whether it is there, and this node leads it.
+    /// Returns whether the queue still exists and this node is its leader.
     boolean isActive(AbstractLeaderQueue queue) {
         return queues.get(queue.view.id()) == queue;
     }
@@ -205,12 +208,12 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         }
     }
 
-    /// Streams that are read here whoever leads.
+    /// Returns the streams that are read from the local replica, regardless of the leader.
     StreamReplicaManager streamReplicas() {
         return streamReplicas;
     }
 
-    /// Readers of a copy came, went or got something.
+    /// Reports a stream replica's stats after its consumers changed or received messages.
     void reportReplicaStats(StreamReplica stream) {
         context.reportReplicaStats(stream.view, stream.stats());
     }
@@ -218,7 +221,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
     void wake(AbstractLeaderQueue queue, long atMs) {
         if (atMs < queue.wakeAtMs || queue.wakeAtMs <= nowMs()) {
             queue.wakeAtMs = atMs;
-            // By its id: it may be gone long before.
+            // Capture only the id: the queue may be deleted long before the timer fires.
             long id = queue.view.id();
             runAt(atMs, () -> wake(queues.get(id)));
         }
@@ -247,8 +250,8 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         timers.schedule(atMs, false, work);
     }
 
-    /// There is to be a turn within [#IDLE_TICK_MS] after that time: nobody is woken for it in
-    /// particular.
+    /// Requests an iteration within [#IDLE_TICK_MS] after the given time, without a dedicated
+    /// wake-up.
     void requestIterationAfter(long atMs) {
         iterationAfterMs = Math.min(iterationAfterMs, atMs);
     }
@@ -275,41 +278,44 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         context.removeStats(exchange);
     }
 
-    // --- for others ------------------------------------------------------------------------------
+    // --- for other callers ----------------------------------------------------------------------
 
-    /// Runs `work` on the apply thread, in order, and gives away what became ready. Any thread.
+    /// Runs `work` on the apply thread, in order, and then delivers the messages that became ready.
+    /// Any thread.
     @Override
     public void submit(Runnable work) {
         inbox.add(work);
         schedule();
     }
 
-    /// As [#submit], but with the next turn, and with the next tick at the latest.
+    /// Like [#submit], but does not wake the apply thread. The task runs in the next iteration, at
+    /// the latest after the next tick.
     void submitLazily(Runnable work) {
         inbox.add(work);
         context.requestTick();
     }
 
-    /// Runs `work` as [#submit] does, once this node leads the group; what waits for that too long
-    /// is refused. Any thread.
+    /// Like [#submit], but waits until this node is the leader. A request that waits too long is
+    /// rejected. Any thread.
     ///
-    /// @param reject runs in the place of `work`, on any thread; must not touch what is the apply
-    ///     thread's
+    /// @param reject runs instead of `work`, on any thread; must not touch the apply thread's state
     void request(Runnable work, Runnable reject) {
         request(work, reject, DispatcherInbox.Kind.ORDINARY);
     }
 
-    /// As [#request], of something that was there before this node led the group, or before a session: others wait for it.
+    /// Like [#request], for restoring state from an earlier leader or session. Other requests wait
+    /// for it.
     void requestResume(Runnable work, Runnable reject) {
         request(work, reject, DispatcherInbox.Kind.RESUME);
     }
 
-    /// As [#request] for the end of something that is gone with the leadership: waits for nobody.
+    /// Like [#request], for closing something that ends with the leadership anyway. Does not wait
+    /// for a leader.
     void requestTeardown(Runnable work, Runnable onUnavailable) {
         request(work, onUnavailable, DispatcherInbox.Kind.TEARDOWN);
     }
 
-    /// As [#request], of something for which others wait: with the next turn, or not at all.
+    /// Like [#request], for work that others wait for. It runs in the next iteration or not at all.
     void requestUrgent(Runnable work, Runnable onUnavailable) {
         request(work, onUnavailable, DispatcherInbox.Kind.URGENT);
     }
@@ -319,7 +325,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         schedule();
     }
 
-    /// There is to be a turn. Any thread.
+    /// Schedules an iteration. Any thread.
     void schedule() {
         if (scheduled.compareAndSet(false, true)) {
             group.execute(
@@ -339,11 +345,11 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
                 });
     }
 
-    /// Asks for a turn if a timer is due, or if something was asked while the group was out of
-    /// service, and refuses what has waited too long for it. The ticker's thread.
+    /// Schedules an iteration if a timer is due or requests arrived while the group was out of
+    /// service. Rejects requests that have waited too long. Ticker thread only.
     ///
-    /// @return whether the next call is to come within milliseconds; otherwise [#IDLE_TICK_MS] are
-    ///     soon enough, unless it [hurries][DispatcherContext#requestTick]
+    /// @return whether the next tick is needed within milliseconds; otherwise [#IDLE_TICK_MS]
+    ///     suffices, unless [DispatcherContext#requestTick] is called
     public boolean tick() {
         long now = nowMs();
         boolean hasRequests = !inbox.isEmpty();
@@ -356,7 +362,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         return hasRequests || timers.isDue(now + IDLE_TICK_MS);
     }
 
-    /// The queue at its leader; `null` if it is gone. Marks it for the turn. Apply thread.
+    /// Returns the queue and marks it dirty; `null` if it no longer exists. Apply thread only.
     @Nullable AbstractLeaderQueue markAndGet(long id) {
         AbstractLeaderQueue queue = queues.get(id);
         if (queue != null) {
@@ -365,9 +371,9 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         return queue;
     }
 
-    // --- life ------------------------------------------------------------------------------------
+    // --- lifecycle ------------------------------------------------------------------------------
 
-    /// This node leads the group. Apply thread.
+    /// Called when this node becomes the group's leader. Apply thread only.
     public void onLeadershipGained() {
         inbox.onLeadershipGained();
         logWriter.onLeadershipGained();
@@ -384,7 +390,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
                 queue.onTakenOver(state);
                 queue.onApplied();
             } else {
-                // The node stopped between the deletion in the topology and here.
+                // The node stopped between the deletion from the topology and the deletion here.
                 housekeeper.delete(state.id());
             }
         }
@@ -392,7 +398,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         runIteration();
     }
 
-    /// Whether it is still asked what clients have in hand.
+    /// Returns whether the clients' unacked messages are still being recovered.
     boolean isRecovering() {
         return recovering;
     }
@@ -405,12 +411,13 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         }
     }
 
-    /// The highest id among the queues that the log knows, or will before anything that is proposed from here on. Any thread.
+    /// Returns the highest queue id that is in the log, or will be before any later proposal. Any
+    /// thread.
     public long newestQueue() {
         return newestQueue;
     }
 
-    /// This node leads the group no more. Apply thread.
+    /// Called when this node loses leadership. Apply thread only.
     public void onLeadershipLost() {
         inbox.onLeadershipLost();
         leadershipEpoch++;
@@ -445,15 +452,15 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         }
     }
 
-    /// Opens those that are new, before anybody sees them in the topology. [#onTopologyChanged]
-    /// follows. Apply thread.
+    /// Opens new queues before they become visible in the topology. [#onTopologyChanged] follows.
+    /// Apply thread only.
     public void onQueuesDeclared(Collection<QueueView> changed) {
         if (isLeader()) {
             changed.stream().filter(view -> !queues.containsKey(view.id())).forEach(this::add);
         }
     }
 
-    /// Queues were declared, deleted or have other settings. Apply thread.
+    /// Called when queues were declared, deleted or reconfigured. Apply thread only.
     public void onTopologyChanged(Collection<QueueView> changed, Collection<Long> deletedIds) {
         streamReplicas.onDeleted(deletedIds);
         if (!isLeader()) {
@@ -530,16 +537,16 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
 
     @Override
     public void onRestored(Collection<QueueState> states) {
-        // Leadership is told anew after a restore.
+        // The raft group reports leadership again after a restore.
         streamReplicas.onRestored();
         if (streamReplicas.hasWork()) {
             schedule();
         }
     }
 
-    // --- turns -----------------------------------------------------------------------------------
+    // --- iterations -----------------------------------------------------------------------------
 
-    /// Never throws: what goes wrong with one queue must not fence the group, whose state is sound.
+    /// Never throws: a failure in one queue must not fence the group, whose state is intact.
     private void runIteration() {
         scheduled.set(false);
         if (iterating) {
@@ -569,7 +576,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
                 context.requestTick();
             }
             if (more || isLeader() && !recovering && !inbox.isEmpty()) {
-                // Also for who settled just when a delivery began to wait for that.
+                // Also covers a consumer that settled just as a delivery started to wait for it.
                 schedule();
             }
         } finally {
@@ -605,13 +612,13 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         outboxes.clear();
     }
 
-    /// Numbers of a queue, exact after what was asked before. Apply thread.
+    /// Returns a queue's stats, which reflect all earlier requests. Apply thread only.
     QueueStats stats(long id) {
         AbstractLeaderQueue queue = queues.get(id);
         return queue == null ? QueueStats.NONE : queue.stats();
     }
 
-    /// A session is gone. Apply thread.
+    /// Removes a closed session from all its queues. Apply thread only.
     void closeSession(SessionOutbox outbox, CompletionCountdown countdown) {
         for (AbstractLeaderQueue queue : List.copyOf(outbox.queues)) {
             queue.closeSession(outbox, countdown);

@@ -3,7 +3,8 @@ package io.mainstay.messaging.queue.leader;
 import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.state.QueueEntry;
 
-/// What of a queue goes by time: messages for their age, and the queue itself when nobody used it for long. Apply thread only.
+/// Enforces a queue's TTLs: expires old messages, and the queue itself when it has been unused for
+/// too long. Apply thread only.
 final class QueueExpiry {
 
     private final QueueDispatcher dispatcher;
@@ -27,10 +28,10 @@ final class QueueExpiry {
         return atMs != Long.MAX_VALUE && atMs <= dispatcher.nowMs();
     }
 
-    /// Lets the first messages of each lane go that are too old,
-    /// [LeaderQueue#MAX_DROPS_PER_ITERATION] at most, and asks to be called when the next one is.
+    /// Expires messages at the head of each priority level, at most
+    /// [LeaderQueue#MAX_DROPS_PER_ITERATION]. Schedules a wake-up for the next expiry.
     ///
-    /// @return whether there are more of them
+    /// @return whether more expired messages remain
     boolean expireHeads(ReadyMessages messages) {
         int budget = LeaderQueue.MAX_DROPS_PER_ITERATION;
         long next = Long.MAX_VALUE;
@@ -42,7 +43,7 @@ final class QueueExpiry {
                     return true;
                 }
                 if (!queue.expire(messages, sequence)) {
-                    // The dead letters under way call again.
+                    // The dead letters in flight trigger another iteration.
                     return false;
                 }
                 sequence = messages.headOf(priority);
@@ -57,7 +58,7 @@ final class QueueExpiry {
         return false;
     }
 
-    /// Somebody asked something of the queue.
+    /// Records that a client has used the queue.
     void markUsed() {
         usedAtMs = dispatcher.nowMs();
         if (queue.view.settings().expiresMs() >= 0) {
@@ -65,13 +66,13 @@ final class QueueExpiry {
         }
     }
 
-    /// Whether nobody used the queue for as long as its settings say.
+    /// Returns whether the queue has been unused for its configured expiry time.
     boolean isUnused() {
         long expiresMs = queue.view.settings().expiresMs();
         return expiresMs >= 0 && dispatcher.nowMs() - usedAtMs >= expiresMs;
     }
 
-    /// Deletes the queue if it is unused. It has no consumers.
+    /// Deletes the queue if it has expired. Call only when it has no consumers.
     void deleteIfUnused() {
         long expiresMs = queue.view.settings().expiresMs();
         if (isUnused()) {

@@ -8,16 +8,17 @@ import io.mainstay.messaging.queue.state.QueueMachine;
 
 import java.util.List;
 
-/// Commands that the leader of a data group sends for no client: they open and delete queues in the log, and let time pass there. Apply thread only.
+/// Proposes the commands that a data group's leader needs without a client request. They open and
+/// delete queues in the state machine, and advance its time. Apply thread only.
 final class QueueHousekeeper {
 
-    /// Settles nothing of no queue.
+    /// A no-op: settles no messages of a nonexistent queue.
     private static final QueueCommand NO_OP = new QueueCommand.Settle(0, new long[0]);
 
     private final QueueDispatcher dispatcher;
     private final QueueMachine machine;
 
-    /// When a command goes to the log for no other end than that time passes there.
+    /// The time at which a no-op is proposed to advance the state machine's time.
     private long noOpAtMs = Long.MAX_VALUE;
 
     QueueHousekeeper(QueueDispatcher dispatcher, QueueMachine machine) {
@@ -25,7 +26,7 @@ final class QueueHousekeeper {
         this.machine = machine;
     }
 
-    /// Before anybody can publish to it: the log keeps the order.
+    /// Opens the queue before any client can publish to it. The log preserves that order.
     void open(QueueView view) {
         RejectLimits limits = RejectLimits.of(view.settings());
         dispatcher.proposeControl(
@@ -38,7 +39,8 @@ final class QueueHousekeeper {
                 });
     }
 
-    /// What publishers send to a queue that the log does not know is in no queue. Whoever leads next opens it as well.
+    /// Retries a failed open, because messages for a queue that the state machine does not know are
+    /// dropped. The next leader also opens the queue.
     private void retryOpen(long id) {
         dispatcher.runAt(
                 dispatcher.nowMs() + QueueDispatcher.RETRY_BACKOFF_MS,
@@ -50,12 +52,13 @@ final class QueueHousekeeper {
                 });
     }
 
-    /// What is lost of this is found out when the group is led again.
+    /// Needs no retry: if the command is lost, the next leader finds the orphaned queue.
     void delete(long id) {
         propose(new QueueCommand.Delete(id));
     }
 
-    /// What its publisher began and never ended takes space until a command comes after its time: if nobody sends one, this node does.
+    /// Schedules a no-op that expires abandoned chunks and held commands. They take up space until
+    /// some command is applied after their deadline.
     void scheduleExpiry() {
         long dueMs = machine.expiresMs();
         if (dueMs < noOpAtMs) {
@@ -75,7 +78,7 @@ final class QueueHousekeeper {
         dispatcher.proposeControl(List.of(command), Durability.LEADER_MEMORY, outcome -> {});
     }
 
-    /// This node leads no more, and its timers are gone.
+    /// Called when this node loses leadership, which cancels its timers.
     void onLeadershipLost() {
         noOpAtMs = Long.MAX_VALUE;
     }

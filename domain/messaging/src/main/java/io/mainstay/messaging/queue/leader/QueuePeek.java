@@ -12,8 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// A look at a queue's next messages, once. What they are is noted on the apply thread; a reader fetches their bytes, as they may lie on the disk, while the
-/// queue goes on. A message that is consumed meanwhile is shown if its bytes are still there.
+/// One request to peek at a queue's next messages. The apply thread selects them. A reader thread
+/// loads their bytes, which may be on disk, while the queue keeps running. A message that is
+/// consumed meanwhile is included if its bytes still exist.
 final class QueuePeek {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueuePeek.class);
@@ -23,12 +24,12 @@ final class QueuePeek {
     private final SessionOutbox outbox;
     private final Consumer<List<Delivery>> done;
 
-    /// A message as its queue knows it.
+    /// The queue's metadata of one message.
     record PeekedEntry(long sequence, boolean redelivered, int returns, QueueEntry entry) {}
 
     private record ReadRequest(PeekedEntry message, long[] chunks) {}
 
-    /// @param done told on the event loop of `outbox`
+    /// @param done runs on the event loop of `outbox`
     QueuePeek(QueueDispatcher dispatcher, AbstractLeaderQueue queue, SessionOutbox outbox, Consumer<List<Delivery>> done) {
         this.dispatcher = dispatcher;
         this.queue = queue;
@@ -36,7 +37,7 @@ final class QueuePeek {
         this.done = done;
     }
 
-    /// Apply thread.
+    /// Apply thread only.
     void start(int max, long maxBytes) {
         List<ReadRequest> requests =
                 queue.peek(max, maxBytes).stream()
@@ -49,7 +50,7 @@ final class QueuePeek {
         }
     }
 
-    /// Reader thread.
+    /// Reader thread only.
     private void read(List<ReadRequest> requests) {
         List<Delivery> found = new ArrayList<>();
         for (ReadRequest item : requests) {

@@ -15,32 +15,34 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/// The bytes of a queue's next messages: from memory if they were published lately; otherwise a reader fetches the next ones from the disk, and the
-/// queue goes on when they are here. Apply thread only.
+/// Supplies the bytes of a queue's next messages. Recently published messages come from memory. For
+/// the others, a reader thread reads ahead from disk, and delivery resumes when they are loaded.
+/// Apply thread only.
 final class QueueReadAhead {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueReadAhead.class);
     private static final int READ_AHEAD_MESSAGES = 1_024;
     private static final long READ_AHEAD_BYTES = 1 << 20;
 
-    /// Of them, when memory is short, and when it is scarce.
+    /// The read-ahead limits are divided by these under high and critical memory pressure.
     private static final int HIGH_PRESSURE_DIVISOR = 8;
 
     private static final int CRITICAL_PRESSURE_DIVISOR = 128;
 
-    /// What a message takes beside its bytes.
+    /// The heap overhead per message.
     private static final int OVERHEAD_BYTES = 128;
 
     private final QueueDispatcher dispatcher;
     private final LeaderQueue queue;
 
-    /// By sequence; kept until the message is delivered or gone, since nobody may have room for it now.
+    /// Loaded messages by sequence. Kept until delivered or removed, because no consumer may have
+    /// capacity now.
     private final Map<Long, ByteBuffer> fetched = new HashMap<>();
 
     private boolean fetching;
     private boolean closed;
 
-    /// Messages that cannot be read and have not been put aside: only the queue's next one can be.
+    /// Unreadable messages that the queue has not skipped yet. It can only skip its head message.
     private final Set<Long> unreadable = new HashSet<>();
 
     private record ReadRequest(long sequence, QueueEntry entry, long[] chunks) {}
@@ -50,10 +52,10 @@ final class QueueReadAhead {
         this.queue = queue;
     }
 
-    /// The bytes, or `null`: then the queue is called again when they are here, or when somebody
-    /// has room who has none now.
+    /// Returns the message's bytes, or `null`. After `null`, the queue runs again when the bytes
+    /// are loaded or a consumer regains capacity.
     ///
-    /// @param hasCapacity whether somebody would take them: for nobody nothing is read
+    /// @param hasCapacity whether a consumer would accept the message; if not, nothing is read
     @Nullable ByteBuffer getOrFetch(long sequence, QueueEntry entry, BooleanSupplier hasCapacity) {
         ByteBuffer buffered = fetched.get(sequence);
         if (buffered != null) {
@@ -66,7 +68,7 @@ final class QueueReadAhead {
         return cached;
     }
 
-    /// The message is delivered, or gone.
+    /// Evicts a message that was delivered or removed.
     void evict(long sequence) {
         ByteBuffer evicted = fetched.isEmpty() ? null : fetched.remove(sequence);
         if (evicted != null) {
@@ -74,13 +76,14 @@ final class QueueReadAhead {
         }
     }
 
-    /// Nothing of the queue is ready any more.
+    /// Evicts everything, because the queue has no ready messages left.
     void evictAll() {
         fetched.values().forEach(evicted -> dispatcher.memory().add(-heapBytes(evicted)));
         fetched.clear();
     }
 
-    /// The queue is gone, or not led here any more: what is still being read is not kept.
+    /// Called when the queue is deleted or leadership is lost. The results of reads in progress are
+    /// discarded.
     void close() {
         closed = true;
         evictAll();
@@ -119,13 +122,13 @@ final class QueueReadAhead {
         return new ReadRequest(sequence, entry, dispatcher.messageLoader().chunksOf(entry));
     }
 
-    /// Reader thread.
+    /// Reader thread only.
     private void read(List<ReadRequest> requests) {
         Map<Long, ByteBuffer> found = new HashMap<>();
         for (ReadRequest request : requests) {
             try {
                 ByteBuffer message = dispatcher.messageLoader().load(request.entry, request.chunks);
-                // What waits must not hold the whole batch in which it was written.
+                // Copy the message, so that it does not retain the whole batch it was written in.
                 found.put(
                         request.sequence,
                         ByteBuffer.allocate(message.remaining()).put(message.duplicate()).flip());
@@ -150,7 +153,7 @@ final class QueueReadAhead {
 
     private void onReadFailed(long sequence, Exception cause) {
         if (!queue.contains(sequence)) {
-            // It was settled while it was read, and what is not needed is let go.
+            // The message was settled during the read, so its payload may have been released.
             return;
         }
         LOG.error(
@@ -163,7 +166,7 @@ final class QueueReadAhead {
         unreadable.add(sequence);
     }
 
-    /// Whether the message cannot be read; it is not asked about again.
+    /// Returns whether the message is unreadable, and clears that mark.
     boolean removeIfUnreadable(long sequence) {
         return !unreadable.isEmpty() && unreadable.remove(sequence);
     }

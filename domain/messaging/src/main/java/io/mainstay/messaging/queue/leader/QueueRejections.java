@@ -4,7 +4,7 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 
-/// Why nothing can be asked of a queue.
+/// Builds the rejections for requests to a missing or unavailable queue.
 public final class QueueRejections {
 
     private QueueRejections() {}
@@ -13,9 +13,10 @@ public final class QueueRejections {
         return new Rejected(Reason.NOT_FOUND, "no " + displayName(queue));
     }
 
-    /// Words of RabbitMQ's answer for a durable queue whose node is down, as operators look for them.
+    /// Uses RabbitMQ's wording for a durable queue whose node is down, because operators search for
+    /// it.
     ///
-    /// @param group the name of its raft group
+    /// @param group the name of the queue's raft group
     static Rejected inaccessible(QueueView queue, String group) {
         return new Rejected(
                 Reason.INACCESSIBLE,
@@ -25,7 +26,7 @@ public final class QueueRejections {
                         + " is out of service");
     }
 
-    /// Likewise, where no node leads it.
+    /// The same wording, for a queue without a reachable leader.
     public static Rejected unreachable(QueueView queue) {
         return new Rejected(
                 Reason.INACCESSIBLE,

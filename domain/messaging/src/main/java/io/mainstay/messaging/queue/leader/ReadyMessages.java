@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Which messages of a queue can be delivered, in order: the most urgent lane first, in a lane what came back first (it was there before), then what was
-/// never taken.
+/// Tracks a queue's ready messages in delivery order: the highest priority first. Within a priority
+/// level, requeued messages, which are older, precede those that were never delivered.
 final class ReadyMessages {
 
     static final long NONE = -1;
@@ -19,11 +19,11 @@ final class ReadyMessages {
     private final QueueState state;
     private final long sinceMs;
 
-    /// By lane, the most urgent first.
+    /// One cursor per priority level, the highest priority first.
     private final TreeMap<Integer, Cursor> cursors =
             new TreeMap<>(java.util.Comparator.reverseOrder());
 
-    /// Of the lane that was asked about last: most queues have one.
+    /// The most recently used cursor. Most queues have only one.
     private @Nullable Cursor lastCursor;
 
     private long count;
@@ -33,14 +33,15 @@ final class ReadyMessages {
         final PriorityLevel level;
         final int priority;
 
-        /// What was there and reserved when this leader began: an earlier one may have delivered it.
+        /// Messages below this number existed and were reserved when this leader took over, so an
+        /// earlier leader may have delivered them.
         final long redeliveredBelow;
 
         final NumberRanges requeued = new NumberRanges();
         long next;
         long knownTail;
 
-        /// What is below was there when consumers were last looked at.
+        /// Messages below this number have been offered to consumers.
         long offeredTail;
 
         Cursor(int priority, PriorityLevel level, long redeliveredBelow) {
@@ -58,13 +59,14 @@ final class ReadyMessages {
         }
     }
 
-    /// @param sinceMs what came before had its chance to be taken
+    /// @param sinceMs messages older than this count as already offered to consumers
     ReadyMessages(QueueState state, long sinceMs) {
         this.state = state;
         this.sinceMs = sinceMs;
     }
 
-    /// At the beginning of a leadership nothing is in hand, and what is there is not new.
+    /// Initializes the cursors after a failover: no message is unacked, and existing messages do
+    /// not count as new.
     void onTakenOver() {
         for (int priority : state.priorities()) {
             createCursor(priority, true);
@@ -87,7 +89,7 @@ final class ReadyMessages {
         return cursor;
     }
 
-    /// Most often all of it: then no more than the newest message is looked at.
+    /// Usually all messages were offered; then only the newest entry is read.
     private long initialOfferedTail(PriorityLevel level) {
         return level.live() == 0 || level.entry(level.tail() - 1).timeMs() < sinceMs
                 ? level.tail()
@@ -107,9 +109,9 @@ final class ReadyMessages {
         return found;
     }
 
-    /// Takes in what was published since the last call.
+    /// Adds the messages published since the last call.
     ///
-    /// @return how many messages are new
+    /// @return the number of new messages
     long refresh() {
         long before = count;
         for (int priority : state.priorities()) {
@@ -127,12 +129,12 @@ final class ReadyMessages {
         return count;
     }
 
-    /// Body bytes of what is ready.
+    /// Returns the body bytes of the ready messages.
     long bytes() {
         return bytes;
     }
 
-    /// The next message to deliver, or [#NONE].
+    /// Returns the next message to deliver, or [#NONE].
     long peek() {
         for (Cursor cursor : cursors.values()) {
             long n = cursor.peek();
@@ -143,7 +145,7 @@ final class ReadyMessages {
         return NONE;
     }
 
-    /// The next message of each lane that has one.
+    /// Returns the next message of each non-empty priority level.
     List<Long> heads() {
         List<Long> heads = new ArrayList<>();
         for (Cursor cursor : cursors.values()) {
@@ -155,14 +157,14 @@ final class ReadyMessages {
         return heads;
     }
 
-    /// The next message of that lane, or [#NONE].
+    /// Returns the next message of a priority level, or [#NONE].
     long headOf(int level) {
         Cursor cursor = cursors.get(level);
         long n = cursor == null ? NONE : cursor.peek();
         return n == NONE ? NONE : MessageSequence.of(level, n);
     }
 
-    /// The oldest message of the least urgent lane, the first to be dropped; or [#NONE].
+    /// Returns the oldest message of the lowest priority, which is dropped first; or [#NONE].
     long oldest() {
         for (Cursor cursor : cursors.descendingMap().values()) {
             long n = cursor.peek();
@@ -173,7 +175,8 @@ final class ReadyMessages {
         return NONE;
     }
 
-    /// The next messages in order without taking them, at most `max` and about `maxBytes`.
+    /// Returns the next messages in order without removing them: at most `max`, and about
+    /// `maxBytes`.
     List<Long> upcoming(int max, long maxBytes) {
         List<Long> found = new ArrayList<>();
         long sum = 0;
@@ -200,7 +203,7 @@ final class ReadyMessages {
         return found;
     }
 
-    /// Takes a message that [#peek], [#heads] or [#oldest] gave.
+    /// Removes a message returned by [#peek], [#heads] or [#oldest].
     void take(long sequence) {
         Cursor cursor = cursorOf(sequence);
         long n = MessageSequence.number(sequence);
@@ -211,8 +214,9 @@ final class ReadyMessages {
         bytes -= cursor.level.bodyBytes(n);
     }
 
-    /// Takes a message that an earlier leader has delivered, wherever it stands; false if it is not ready, or no such message. What it leaves in front of it may have been
-    /// delivered as well.
+    /// Removes a message that an earlier leader delivered, wherever it is in the queue. Returns
+    /// false if it is not ready or cannot have been delivered. The messages before it stay ready,
+    /// and may have been delivered too.
     boolean takeDelivered(long sequence) {
         int level = MessageSequence.priority(sequence);
         Cursor cursor = cursors.get(level);
@@ -239,7 +243,7 @@ final class ReadyMessages {
         return true;
     }
 
-    /// Puts a message that was taken back to its place.
+    /// Puts a removed message back in its original place.
     void requeue(long sequence) {
         Cursor cursor = cursorOf(sequence);
         long n = MessageSequence.number(sequence);
@@ -249,7 +253,7 @@ final class ReadyMessages {
         }
     }
 
-    /// Whether it may have been delivered before.
+    /// Returns whether the message may have been delivered before.
     boolean isRedelivered(long sequence) {
         Cursor cursor = cursorOf(sequence);
         long n = MessageSequence.number(sequence);
@@ -257,12 +261,12 @@ final class ReadyMessages {
                 || !cursor.requeued.isEmpty() && cursor.requeued.contains(n);
     }
 
-    /// Whether consumers had a chance to take it.
+    /// Returns whether consumers have had a chance to receive the message.
     boolean wasOffered(long sequence) {
         return MessageSequence.number(sequence) < cursorOf(sequence).offeredTail;
     }
 
-    /// Consumers had a chance to take everything that is known.
+    /// Records that consumers have had a chance to receive all known messages.
     void markAllOffered() {
         for (Cursor cursor : cursors.values()) {
             cursor.offeredTail = cursor.knownTail;

@@ -3,10 +3,11 @@ package io.mainstay.messaging.queue.leader;
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.queue.state.QueueState;
 
-/// How much a queue may hold before it refuses messages; what drops old ones in their place is no matter of the log.
+/// The limits at which a queue rejects publishes. The leader enforces `drop-head` limits itself, so
+/// they are not in the log.
 ///
-/// @param length messages; below 0: any number
-/// @param bytes of bodies; below 0: any number
+/// @param length the maximum number of messages; negative for no limit
+/// @param bytes the maximum body bytes; negative for no limit
 record RejectLimits(long length, long bytes) {
 
     private static final RejectLimits NONE = new RejectLimits(-1, -1);
@@ -17,7 +18,7 @@ record RejectLimits(long length, long bytes) {
                 : new RejectLimits(settings.maxLength(), settings.maxBytes());
     }
 
-    /// Whether publishers may be waiting for room.
+    /// Returns whether a limit is set, in which case publishers may be waiting for space.
     boolean isLimited() {
         return length >= 0 || bytes >= 0;
     }

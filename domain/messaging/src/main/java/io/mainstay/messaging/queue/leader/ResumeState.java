@@ -4,15 +4,15 @@ import io.mainstay.messaging.api.QueueConsumer;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a consumer brings that was subscribed before, at an earlier leader or in another session of
-/// this one.
+/// The state with which a consumer resumes its subscription from an earlier leader, or from another
+/// session on this leader.
 ///
-/// @param consumer that it was in that session, if this node leads the queue since then
+/// @param consumer the consumer in the earlier session, if this node has led the queue since then
 /// @param resumePoint see [LocalQueueSession#resumePoint]
-/// @param cancelled it is cancelled, and has something in hand
-/// @param unacked ranges: first and last sequence of each that it was given and has not settled
-/// @param acknowledged likewise, of those that it acknowledged lately: the leader may not have
-///     heard of that, or not have written it down
+/// @param cancelled whether the consumer is cancelled but still has unacked messages
+/// @param unacked its unacked messages, as pairs of first and last sequence
+/// @param acknowledged its recent acks, in the same format; the leader may not have received or
+///     logged them
 public record ResumeState(
         @Nullable QueueConsumer consumer,
         long resumePoint,

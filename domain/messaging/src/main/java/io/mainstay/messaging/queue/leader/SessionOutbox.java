@@ -9,19 +9,21 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/// What goes to one session in a round of a dispatcher: handed to its event loop in one piece. Apply thread only.
+/// Collects one session's events during a dispatcher iteration, and passes them to its event loop
+/// as one task. Apply thread only.
 public final class SessionOutbox {
 
     private final Executor executor;
 
-    /// Whether the session names what it settles: an acknowledgement counts then, whoever has the message by now.
+    /// Whether the session settles exactly the messages it has received. Its acks are then valid
+    /// even if another consumer has the message by now.
     final boolean exactSettlements;
 
     private List<Runnable> events = new ArrayList<>();
     private Set<DeliveryListener> listeners = new LinkedHashSet<>();
     private volatile boolean closed;
 
-    /// Queues of the dispatcher where the session has consumers or messages in hand.
+    /// The dispatcher's queues in which the session has consumers or unacked messages.
     final Set<AbstractLeaderQueue> queues = new LinkedHashSet<>();
 
     public SessionOutbox(Executor executor) {
@@ -42,7 +44,8 @@ public final class SessionOutbox {
         listeners.add(listener);
     }
 
-    /// The session was closed while nobody led the group: what it asked before is not done any more.
+    /// Marks a session that was closed while the group had no leader. Its pending requests are
+    /// dropped.
     void close() {
         closed = true;
     }
@@ -70,12 +73,13 @@ public final class SessionOutbox {
                 });
     }
 
-    /// Hands one event to the session's event loop, beside what goes with [#flush]. Any thread.
+    /// Passes one event to the session's event loop, bypassing [#flush]. Any thread.
     void execute(Runnable event) {
         try {
             executor.execute(event);
         } catch (RejectedExecutionException e) {
-            // The event loop has ended, and its connections with it; their close comes or came.
+            // The event loop has shut down and closed its connections; their sessions close
+            // separately.
         }
     }
 }

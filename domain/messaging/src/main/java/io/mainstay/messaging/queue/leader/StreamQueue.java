@@ -24,22 +24,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// One stream at its leader: its messages stay for every reader until they are too old or too many. Apply thread only.
+/// A stream on its leader. Its messages remain for all consumers until age or size retention
+/// removes them. Apply thread only.
 ///
-/// A message's offset is its number in the only lane, so it is the same on every member and after every restart. Readers share nothing but the disk: each has
-/// its own place, and an acknowledgement gives room for the next delivery and is not logged.
+/// A message's offset is its number in the only priority level, so it is the same on every replica
+/// and after every restart. Consumers share only the disk, and each has its own offset. An ack
+/// frees capacity for the next delivery and is not logged.
 class StreamQueue extends AbstractLeaderQueue {
 
-    /// Deliveries in one turn: other queues have theirs.
+    /// Limits the deliveries per iteration, so that other queues are not starved.
     private static final int MAX_DELIVERIES_PER_ITERATION = 1_000;
 
-    /// Deliveries to one reader in one turn: other readers have theirs.
+    /// Limits the deliveries to one reader per iteration, so that other readers are not starved.
     private static final int MAX_DELIVERIES_PER_READER = 100;
 
-    /// Reads of one stream that are under way: the threads that do them are there for all queues.
+    /// Limits one stream's concurrent disk reads, because all queues share the reader threads.
     private static final int MAX_CONCURRENT_READS = 2;
 
-    /// Body bytes that are read ahead, about, for all readers together; but for each at least, and at most, so many.
+    /// The approximate read-ahead budget in body bytes for all readers together, followed by the
+    /// bounds per reader.
     private static final long READ_AHEAD_BYTES = 16 << 20;
 
     private static final long MIN_READ_AHEAD_BYTES = 64 << 10;
@@ -50,8 +53,8 @@ class StreamQueue extends AbstractLeaderQueue {
     private @Nullable QueueState state;
     private final Map<DeliveryOwner, StreamReader> readers = new LinkedHashMap<>();
 
-    /// The readers for which something may be done, in the order in which they are served. The others wait for an acknowledgement, for room at their
-    /// connection, for a read or for a message.
+    /// The readers that may be able to progress, in serving order. The others wait for an ack, for
+    /// connection capacity, for a disk read or for a message.
     private final ArrayDeque<StreamReader> runQueue = new ArrayDeque<>();
 
     private int activeReads;
@@ -91,12 +94,13 @@ class StreamQueue extends AbstractLeaderQueue {
         }
     }
 
-    /// Nothing is known of what it holds.
+    /// Detaches the replicated state.
     void clearState() {
         state = null;
     }
 
-    /// What it holds; `null` as long as nothing came, and when it has ended.
+    /// Returns the stream's messages; `null` before the first publish and after the stream is
+    /// closed.
     @Nullable PriorityLevel level() {
         QueueState current = state;
         return current == null ? null : current.level(0);
@@ -129,7 +133,7 @@ class StreamQueue extends AbstractLeaderQueue {
         return !runQueue.isEmpty();
     }
 
-    /// Something may be done for that reader.
+    /// Adds the reader to the run queue.
     void markRunnable(StreamReader reader) {
         if (!reader.runnable && readers.containsKey(reader.consumer)) {
             reader.runnable = true;
@@ -137,13 +141,14 @@ class StreamQueue extends AbstractLeaderQueue {
         }
     }
 
-    /// How much is read ahead for one reader.
+    /// Returns the read-ahead limit for one reader.
     long readAheadBytes() {
         return Math.clamp(
                 READ_AHEAD_BYTES / Math.max(1, readers.size()), MIN_READ_AHEAD_BYTES, MAX_READ_AHEAD_BYTES);
     }
 
-    /// Runs work on a reader thread when it is its turn; it ends with [#onReadCompleted].
+    /// Runs `work` on a reader thread once a slot is free. [#onReadCompleted] must be called
+    /// afterwards.
     void scheduleRead(Runnable work) {
         if (activeReads < MAX_CONCURRENT_READS) {
             activeReads++;
@@ -164,7 +169,8 @@ class StreamQueue extends AbstractLeaderQueue {
 
     // --- retention -------------------------------------------------------------------------------
 
-    /// Lets go what is too old, and what is too much but for the newest message.
+    /// Truncates messages that exceed the age limit or the size limit. The size limit never removes
+    /// the newest message.
     void applyRetention(PriorityLevel level) {
         if (level.live() == 0) {
             return;
@@ -198,28 +204,29 @@ class StreamQueue extends AbstractLeaderQueue {
         dispatcher.wake(this, now + RETENTION_INTERVAL_MS);
     }
 
-    /// The turn that follows looks at what is to go.
+    /// The following iteration applies retention.
     @Override
     void onWakeUp() {}
 
-    // --- what clients ask ------------------------------------------------------------------------
+    // --- client requests ------------------------------------------------------------------------
 
     /// A stream does not expire.
     @Override
     void markUsed() {}
 
-    /// A stream takes everything.
+    /// A stream never rejects a publish.
     @Override
     void onPublishRejected(RejectedMessage message) {}
 
-    /// Nobody has it for himself.
+    /// A stream has no exclusive consumers.
     @Override
     TopologyOutcome.@Nullable Rejected addConsumer(QueueConsumerState consumer) {
         addReader(consumer);
         return null;
     }
 
-    /// One that is over has nothing here: what it had in hand was its own copy.
+    /// A cancelled consumer needs no state here: its unacked deliveries do not affect other
+    /// consumers.
     @Override
     TopologyOutcome.@Nullable Rejected resumeConsumer(QueueConsumerState consumer, ResumeState resume) {
         QueueConsumerState previous = resume.previousState();
@@ -251,7 +258,7 @@ class StreamQueue extends AbstractLeaderQueue {
         dispatcher.markForFlush(consumer.outbox);
     }
 
-    /// A time to come means what comes next; an offset that is not there yet is waited for.
+    /// A future timestamp starts at the next message. A future offset is waited for.
     private long startOffset(StreamOffset offset) {
         PriorityLevel level = level();
         if (level == null) {
@@ -293,7 +300,7 @@ class StreamQueue extends AbstractLeaderQueue {
         dispatcher.markForFlush(getOwner.outbox);
     }
 
-    /// However it ends, the delivery makes room for the next one.
+    /// Any kind of settlement frees capacity for the next delivery.
     @Override
     void settle(DeliveryOwner owner, long first, long last, Settlement settlement) {
         StreamReader reader = readers.get(owner);
@@ -324,7 +331,7 @@ class StreamQueue extends AbstractLeaderQueue {
     @Override
     void onTransactionFailed(long sequence) {}
 
-    /// The oldest.
+    /// Returns the oldest messages.
     @Override
     List<QueuePeek.PeekedEntry> peek(int max, long maxBytes) {
         List<QueuePeek.PeekedEntry> oldest = new ArrayList<>();
@@ -347,7 +354,7 @@ class StreamQueue extends AbstractLeaderQueue {
                 "queue.purge not supported by stream queues " + displayName());
     }
 
-    /// A stream is deleted whoever reads and whatever it holds.
+    /// A stream can be deleted regardless of its consumers and messages.
     @Override
     String deleteBlocker(boolean ifUnused, boolean ifEmpty) {
         return "";
@@ -379,7 +386,7 @@ class StreamQueue extends AbstractLeaderQueue {
         return !readers.isEmpty();
     }
 
-    /// Of its readers alone.
+    /// Returns only the consumer-related stats.
     QueueStats readerStats() {
         return new QueueStats(0, 0, 0, readers.size(), 0, 0, delivered, acked, 0, 0);
     }

@@ -15,18 +15,19 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The next messages of one reader of a stream: from memory if they came lately; otherwise a reader thread finds their entries and bytes on the disk, some
-/// at a time, and the stream goes on when they are here. Apply thread only, but for what is said to run on a reader thread.
+/// Supplies the next messages of one stream consumer. Recent messages come from memory. For the
+/// others, a reader thread loads index entries and bytes from disk in batches, and delivery resumes
+/// when they are loaded. Apply thread only, except where noted.
 final class StreamReadAhead {
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamReadAhead.class);
 
-    /// Who reads one message and goes has not made us read many.
+    /// Starts small, so that a consumer that reads one message and leaves causes little I/O.
     private static final int INITIAL_BATCH_MESSAGES = 32;
 
     private static final int MAX_BATCH_MESSAGES = 1_024;
 
-    /// A message that cannot be read so many times is passed over.
+    /// A message is skipped after this many failed reads.
     private static final int MAX_ATTEMPTS = 3;
 
     private static final long[] NO_CHUNKS = new long[0];
@@ -35,7 +36,7 @@ final class StreamReadAhead {
     private final StreamQueue queue;
     private final StreamReader reader;
 
-    /// In order; the first one has the offset `firstOffset`.
+    /// Loaded messages in offset order, starting at `firstOffset`.
     private final ArrayDeque<StoredMessage> fetched = new ArrayDeque<>();
 
     private long firstOffset;
@@ -44,10 +45,11 @@ final class StreamReadAhead {
     private int batchMessages = INITIAL_BATCH_MESSAGES;
     private int failures;
 
-    /// What a read brought.
+    /// The result of one read.
     ///
-    /// @param large the entry behind what was found, if only the apply thread knows where its body is
-    /// @param failure why it ends there
+    /// @param large the entry after the loaded messages, if it is chunked; only the apply thread
+    ///     can locate its chunks
+    /// @param failure the error that ended the read
     private record ReadResult(
             List<StoredMessage> messages, @Nullable QueueEntry large, @Nullable Exception failure) {}
 
@@ -57,7 +59,8 @@ final class StreamReadAhead {
         this.reader = reader;
     }
 
-    /// The message, or `null`: then the stream is called again when it is here. Offsets grow from call to call.
+    /// Returns the message, or `null` if it must be loaded first; the stream then runs again when
+    /// it is. Offsets must not decrease between calls.
     @Nullable StoredMessage peek(PriorityLevel level, long offset) {
         while (!fetched.isEmpty() && firstOffset < offset) {
             advance(firstOffset);
@@ -78,7 +81,7 @@ final class StreamReadAhead {
         return null;
     }
 
-    /// The message that [#peek] gave is on its way.
+    /// Removes the message from [#peek] after it was delivered.
     void advance(long offset) {
         if (!fetched.isEmpty() && firstOffset == offset) {
             fetched.remove();
@@ -96,7 +99,7 @@ final class StreamReadAhead {
         queue.scheduleRead(() -> read(entries, offset, max, maxBytes));
     }
 
-    /// Reader thread.
+    /// Reader thread only.
     private void read(EntryBlock entries, long offset, int max, long maxBytes) {
         List<StoredMessage> found = new ArrayList<>();
         QueueEntry large = null;
@@ -121,7 +124,7 @@ final class StreamReadAhead {
         dispatcher.submit(() -> onFetched(offset, result), queue);
     }
 
-    /// What waits for the reader must not hold the whole batch in which it was written.
+    /// Copies the message, so that it does not retain the whole batch it was written in.
     private static StoredMessage copy(ByteBuffer message) {
         return new StoredMessage(ByteBuffer.allocate(message.remaining()).put(message).flip());
     }
@@ -132,7 +135,7 @@ final class StreamReadAhead {
         queue.markRunnable(reader);
         PriorityLevel level = queue.level();
         if (level == null || level.floor() > offset) {
-            // Gone meanwhile, and the files perhaps with it.
+            // The message was truncated meanwhile, and its files may be deleted.
             block = null;
         } else if (!found.messages.isEmpty()) {
             fetched.addAll(found.messages);
@@ -165,7 +168,7 @@ final class StreamReadAhead {
     }
 
     private void onReadFailed(long offset, Exception cause) {
-        // What was known of its place may be old.
+        // The cached index block may be stale.
         block = null;
         failures++;
         if (failures < MAX_ATTEMPTS) {

@@ -6,18 +6,18 @@ import io.mainstay.messaging.queue.state.PriorityLevel;
 
 import org.agrona.collections.LongHashSet;
 
-/// One consumer of a stream: its place, and what it has in hand. Apply thread only.
+/// One consumer of a stream, with its offset and its unacked deliveries. Apply thread only.
 final class StreamReader {
 
     final QueueConsumerState consumer;
 
-    /// Whether it stands in the queue of those for which something may be done.
+    /// Whether the reader is in the stream's run queue.
     boolean runnable;
 
     private final StreamReadAhead readAhead;
     private final LongHashSet unacked = new LongHashSet();
 
-    /// The offset that it gets next, if that is not gone by then.
+    /// The next offset to deliver, unless retention removes it first.
     private long next;
 
     StreamReader(QueueDispatcher dispatcher, StreamQueue queue, QueueConsumerState consumer, long next) {
@@ -27,9 +27,9 @@ final class StreamReader {
         this.readAhead = new StreamReadAhead(dispatcher, queue, this);
     }
 
-    /// Gives it what it can take now.
+    /// Delivers as many messages as the consumer can accept now.
     ///
-    /// @return how many messages that was
+    /// @return the number of messages delivered
     int deliver(PriorityLevel level, int max) {
         int count = 0;
         while (count < max && isBelowPrefetch()) {
@@ -54,14 +54,14 @@ final class StreamReader {
         return count;
     }
 
-    /// Asked before anything is read for it.
+    /// Checked before anything is read for this consumer.
     private boolean isBelowPrefetch() {
         return consumer.spec.prefetch() == 0 || consumer.unackedCount < consumer.spec.prefetch();
     }
 
-    /// It was given these before, and has not settled them.
+    /// Restores deliveries that the consumer received earlier and has not settled.
     ///
-    /// @param ranges first and last offset of each
+    /// @param ranges pairs of first and last offset
     void restoreUnacked(long[] ranges) {
         for (int i = 0; i < ranges.length; i += 2) {
             for (long offset = ranges[i]; offset <= ranges[i + 1]; offset++) {
@@ -71,12 +71,12 @@ final class StreamReader {
         consumer.unackedCount = unacked.size();
     }
 
-    /// The message cannot be read: goes on behind it.
+    /// Skips a message that cannot be read.
     void skip(long offset) {
         next = Math.max(next, offset + 1);
     }
 
-    /// @return how many of these it had in hand
+    /// @return how many of these offsets were unacked
     long settle(long first, long last) {
         long before = unacked.size();
         if (last - first > before) {

@@ -7,14 +7,15 @@ import io.mainstay.messaging.queue.state.QueueState;
 
 import org.jspecify.annotations.Nullable;
 
-/// One stream as this member has it, for readers at this node. It writes nothing: what is too old or too much goes when the leader says so. Apply thread only.
+/// The local replica of one stream, which serves this node's consumers. It proposes nothing; the
+/// leader applies retention. Apply thread only.
 final class StreamReplica extends StreamQueue {
 
     StreamReplica(QueueDispatcher dispatcher, QueueView view) {
         super(dispatcher, view);
     }
 
-    /// @param state `null`: the log knows no such stream (any more)
+    /// @param state `null` if the state machine does not have the stream
     void updateState(@Nullable QueueState state) {
         if (state == null) {
             clearState();

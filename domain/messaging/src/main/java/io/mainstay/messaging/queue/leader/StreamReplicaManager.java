@@ -17,51 +17,54 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// The streams of one raft group that clients of this node read from the copy that it has, whoever leads the group: every member has the same messages at the same offsets, and
-/// shows them when they are committed.
+/// Serves a raft group's streams to this node's clients from the local replica, regardless of the
+/// leader. All replicas have the same messages at the same offsets, and expose them once they are
+/// committed.
 ///
-/// A reader begins when the copy has everything that was confirmed before it asked. From a copy that stays behind, as that of a node that was away for long, its readers go on to
-/// the leader; a change of the leader is nothing to them.
+/// A consumer starts when the replica has everything that was confirmed before it subscribed. If
+/// the replica keeps lagging, for example after a long downtime, its consumers move to the leader.
+/// A leader change does not affect them.
 ///
-/// Apply thread only, but for what says otherwise.
+/// Apply thread only, except where noted.
 final class StreamReplicaManager {
 
-    /// A copy that takes longer to catch up is none to read from.
+    /// A replica that takes longer than this to catch up does not serve reads.
     private static final long CATCH_UP_TIMEOUT_MS = 20_000;
 
-    /// How often it is looked whether the copy is behind, where somebody reads or it was so.
+    /// The interval between lag checks, while the replica has consumers or is lagging.
     private static final long LAG_CHECK_INTERVAL_MS = 1_000;
 
     private final QueueDispatcher dispatcher;
     private final RaftGroup group;
     private final QueueMachine machine;
 
-    /// By id: those that were read since this node knows them.
+    /// The streams that have had a consumer on this node, by id.
     private final Map<Long, StreamReplica> streams = new LinkedHashMap<>();
 
-    /// Those with something to do in the next turn.
+    /// The streams with work for the next iteration.
     private final Set<StreamReplica> dirty = new LinkedHashSet<>();
 
     private final Queue<CatchUpWait> waits = new ConcurrentLinkedQueue<>();
 
-    /// Whether somebody reads, for the ticker's thread.
+    /// Whether any stream has a consumer. Read by the ticker thread.
     private volatile boolean hasConsumers;
 
-    /// Whether the copy was last seen to be far behind: nobody begins to read it.
+    /// Whether the last check found the replica far behind. If so, it accepts no new consumers.
     private volatile boolean lagging;
 
     private volatile boolean checkingLag;
     private long lagCheckedAtMs;
 
-    /// Somebody waits for the copy to be as new as the question.
+    /// Waits for the replica to apply everything that was committed when the wait began.
     private static final class CatchUpWait {
         final Runnable onCaughtUp;
 
-        /// Runs in a turn if there is no leader that could tell what is new; `null`: asks again.
+        /// Runs in an iteration if there is no leader to supply the read index. If `null`, the
+        /// request is retried.
         final @Nullable Runnable onNoLeader;
 
-        /// Runs in place of `onCaughtUp` if that takes too long; in a turn, unless the raft group
-        /// was given up.
+        /// Runs instead of `onCaughtUp` after the timeout. Runs in an iteration, unless the raft
+        /// group is permanently fenced.
         final Runnable onTimeout;
 
         final long deadlineMs;
@@ -81,24 +84,23 @@ final class StreamReplicaManager {
         this.machine = machine;
     }
 
-    // --- readers ---------------------------------------------------------------------------------
+    // --- consumers ------------------------------------------------------------------------------
 
-    /// Has a reader begin when it may. Any thread.
+    /// Starts a consumer once the replica has caught up. Any thread.
     ///
-    /// @param start runs in a turn
-    /// @param redirect runs in its place, on any thread, if this copy is none to read from at the
-    ///     moment
+    /// @param start runs in an iteration
+    /// @param redirect runs instead, on any thread, if the replica cannot serve reads at the moment
     void startConsumer(StreamOffset from, Runnable start, Runnable redirect) {
         if (lagging || group.isPermanentlyFenced()) {
             redirect.run();
             return;
         }
-        // What these mean does not depend on what came last: there may be no leader to ask.
+        // These offsets do not depend on the latest message, so they work without a leader.
         boolean independentOfTail = from instanceof StreamOffset.First || from instanceof StreamOffset.At;
         awaitCaughtUp(start, independentOfTail ? start : null, redirect);
     }
 
-    /// The stream, for a reader that is new; `null` if it is deleted.
+    /// Returns the stream for a new consumer; `null` if it is deleted.
     @Nullable StreamReplica open(QueueView stream) {
         if (dispatcher.topology().queue(stream.id()) == null) {
             return null;
@@ -114,7 +116,8 @@ final class StreamReplicaManager {
         return known;
     }
 
-    /// The stream, for who reads it; `null` if it is gone.
+    /// Returns the stream of an existing consumer and marks it dirty; `null` if it no longer
+    /// exists.
     @Nullable StreamReplica markAndGet(long id) {
         StreamReplica stream = streams.get(id);
         if (stream != null) {
@@ -123,9 +126,9 @@ final class StreamReplicaManager {
         return stream;
     }
 
-    // --- what the copy hears ---------------------------------------------------------------------
+    // --- state machine events -------------------------------------------------------------------
 
-    /// @param deleted ids of queues that are gone from the log
+    /// @param deleted the ids of queues that were deleted from the state machine
     void onApplied(Collection<QueueState> changed, Collection<Long> deleted) {
         if (!streams.isEmpty()) {
             deleted.forEach(id -> updateState(id, null));
@@ -141,12 +144,12 @@ final class StreamReplicaManager {
         }
     }
 
-    /// Everything is as a snapshot has it.
+    /// Called after the state was restored from a snapshot.
     void onRestored() {
         streams.keySet().forEach(id -> updateState(id, machine.queue(id)));
     }
 
-    /// These are deleted.
+    /// Cancels the consumers of deleted streams.
     void onDeleted(Collection<Long> deleted) {
         if (streams.isEmpty()) {
             return;
@@ -161,18 +164,18 @@ final class StreamReplicaManager {
         }
     }
 
-    // --- turns -----------------------------------------------------------------------------------
+    // --- iterations -----------------------------------------------------------------------------
 
     void markDirty(StreamReplica stream) {
         dirty.add(stream);
     }
 
-    /// Whether a turn has something to do here.
+    /// Returns whether any stream has work for an iteration.
     boolean hasWork() {
         return !dirty.isEmpty();
     }
 
-    /// Gives away what can be given; returns whether there is more to do at once.
+    /// Delivers as many messages as possible. Returns whether more work is ready at once.
     boolean deliver() {
         if (dirty.isEmpty()) {
             return false;
@@ -192,7 +195,7 @@ final class StreamReplicaManager {
         return !dirty.isEmpty();
     }
 
-    // --- a copy that is behind -------------------------------------------------------------------
+    // --- replica lag ----------------------------------------------------------------------------
 
     /// See [CatchUpWait].
     private void awaitCaughtUp(Runnable onCaughtUp, @Nullable Runnable onNoLeader, Runnable onTimeout) {
@@ -218,14 +221,14 @@ final class StreamReplicaManager {
             return;
         }
         if (group.isPermanentlyFenced()) {
-            // There are no turns any more.
+            // A permanently fenced group runs no more iterations.
             catchUp.onTimeout.run();
         } else {
             dispatcher.submit(callback);
         }
     }
 
-    /// The ticker's thread.
+    /// Ticker thread only.
     void tick(long nowMs) {
         for (CatchUpWait catchUp : waits) {
             if (catchUp.deadlineMs <= nowMs) {
@@ -237,14 +240,14 @@ final class StreamReplicaManager {
         }
         if (group.isPermanentlyFenced()) {
             if (hasConsumers) {
-                // Nobody else is here: there are no turns any more.
+                // Safe on this thread: no more iterations run.
                 redirectConsumers();
                 dispatcher.flushOutboxes();
             }
         } else if ((hasConsumers || lagging) && !checkingLag && nowMs - lagCheckedAtMs >= LAG_CHECK_INTERVAL_MS) {
             lagCheckedAtMs = nowMs;
             checkingLag = true;
-            // Where there is no leader nobody has more to give.
+            // Without a leader, no other node could deliver more, so the check passes.
             awaitCaughtUp(this::onLagCheckPassed, this::onLagCheckPassed, this::redirectConsumers);
         }
     }
@@ -255,7 +258,7 @@ final class StreamReplicaManager {
         hasConsumers = streams.values().stream().anyMatch(StreamQueue::hasReaders);
     }
 
-    /// Its readers go on elsewhere.
+    /// Marks the replica as lagging and cancels its consumers, which resume on the leader.
     private void redirectConsumers() {
         checkingLag = false;
         lagging = true;

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// What of a queue is delivered and not settled: who has it, and since when. Apply thread only.
+/// Tracks a queue's unacked messages, with their owners and delivery times. Apply thread only.
 final class UnackedMessages {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnackedMessages.class);
@@ -19,7 +19,7 @@ final class UnackedMessages {
     private final LeaderQueue queue;
     private final Long2ObjectHashMap<DeliveryOwner> owners = new Long2ObjectHashMap<>();
 
-    /// Of those whose time is limited.
+    /// Has entries only for deliveries with a consumer timeout.
     private final Long2LongHashMap deliveredAtMs = new Long2LongHashMap(Long.MAX_VALUE);
 
     UnackedMessages(QueueDispatcher dispatcher, LeaderQueue queue) {
@@ -42,7 +42,7 @@ final class UnackedMessages {
         }
     }
 
-    /// Somebody has it who goes on in another session.
+    /// Transfers a message to the owner that resumes in another session.
     void transfer(long sequence, DeliveryOwner owner) {
         DeliveryOwner previous = owners.put(sequence, owner);
         if (previous != null) {
@@ -51,12 +51,12 @@ final class UnackedMessages {
         owner.unackedCount++;
     }
 
-    /// Who has it; `null` if nobody has.
+    /// Returns the message's owner, or `null` if it has none.
     @Nullable DeliveryOwner ownerOf(long sequence) {
         return owners.get(sequence);
     }
 
-    /// Whether somebody had it.
+    /// Returns whether the message was unacked.
     boolean remove(long sequence) {
         DeliveryOwner owner = owners.remove(sequence);
         if (owner == null) {
@@ -67,7 +67,7 @@ final class UnackedMessages {
         return true;
     }
 
-    /// What lies between these, in order.
+    /// Returns the unacked sequences from `first` to `last`, in order.
     List<Long> between(long first, long last) {
         List<Long> found = new ArrayList<>();
         for (long sequence : owners.keySet()) {
@@ -79,12 +79,12 @@ final class UnackedMessages {
         return found;
     }
 
-    /// What a holder has, in order.
+    /// Returns an owner's unacked sequences, in order.
     List<Long> ownedBy(DeliveryOwner wantedOwner) {
         return ownedBy(owner -> owner == wantedOwner);
     }
 
-    /// What a session has, in order.
+    /// Returns a session's unacked sequences, in order.
     List<Long> ownedBy(SessionOutbox outbox) {
         return ownedBy(owner -> owner.outbox == outbox);
     }
@@ -106,13 +106,13 @@ final class UnackedMessages {
         deliveredAtMs.clear();
     }
 
-    /// Of a queue that says nothing, what the node says; 0: consumers may wait for ever.
+    /// Returns the queue's consumer timeout, or else the node's default; 0 for no limit.
     private long timeoutMs() {
         long queueTimeoutMs = queue.view.settings().consumerTimeoutMs();
         return queueTimeoutMs < 0 ? dispatcher.consumerTimeoutMs() : queueTimeoutMs;
     }
 
-    /// Tells the holders of what was delivered too long ago, and looks again when the next one may be.
+    /// Notifies the owners of overdue deliveries, and schedules the next check.
     void checkTimeouts() {
         long timeoutMs = timeoutMs();
         if (timeoutMs == 0 || deliveredAtMs.isEmpty()) {
@@ -120,7 +120,7 @@ final class UnackedMessages {
         }
         long now = dispatcher.nowMs();
         long cutoffMs = now - timeoutMs;
-        // Noted in an array, for lambdas.
+        // An array, so that the lambda can update it.
         long[] oldest = {now};
         List<Long> overdue = new ArrayList<>();
         deliveredAtMs.forEachLong(

@@ -1,6 +1,8 @@
-/// What the leader of a raft group knows of its queues beyond the log: who consumes, what is in
-/// hand, what is ready. Apply thread only, but for [LeaderSession] and [ConsumerHandle], by which
-/// connections ask. Start at [QueueDispatcher].
+/// The leader's in-memory state of a raft group's queues, which is not in the log: consumers,
+/// unacked messages and ready messages.
+///
+/// Apply thread only, except for [LeaderSession] and [ConsumerHandle], through which connections
+/// submit requests. Start at [QueueDispatcher].
 @NullMarked
 package io.mainstay.messaging.queue.leader;
 

@@ -8,20 +8,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/// What a client got of a queue and has not settled; and what it acknowledged lately, since a leader that fails may not have written that to its log. Event loop only.
+/// Tracks a client's unacked messages in one queue. Also keeps its recent acks, because a leader
+/// that fails may not have logged them. Event loop only.
 final class ClientUnacked {
 
-    /// Acknowledgements that are kept: a leader writes them down within some milliseconds.
+    /// The number of ack records kept. A leader logs acks within milliseconds.
     private static final int MAX_RECENT_ACKS = 64;
 
-    /// Of a range that grows the oldest are forgotten.
+    /// A growing range drops its oldest sequences beyond this length.
     private static final int MAX_RANGE_LENGTH = 1_024;
 
     private static final long[] NONE = {};
 
     private final NumberRanges unacked = new NumberRanges();
 
-    /// Acknowledged ranges: first and last sequence of each.
+    /// Acked ranges, as pairs of first and last sequence.
     private final ArrayDeque<long[]> recentAcks = new ArrayDeque<>(2);
 
     void add(long sequence) {
@@ -36,9 +37,9 @@ final class ClientUnacked {
         return unacked.isEmpty();
     }
 
-    /// Takes out what lies in the ranges.
+    /// Removes the unacked sequences within the ranges.
     ///
-    /// @return first and last of each range that was there; they are settled so
+    /// @return the removed ranges, as pairs of first and last sequence
     long[] settle(long[] ranges, Settlement settlement) {
         List<Long> removed = new ArrayList<>(2);
         for (int i = 0; i < ranges.length; i += 2) {
@@ -62,11 +63,11 @@ final class ClientUnacked {
         }
     }
 
-    /// These are acknowledged, and were never added here.
+    /// Records an ack of sequences that were never added here.
     void recordAck(long first, long end) {
         long[] last = recentAcks.peekLast();
         if (last != null && last[last.length - 1] + 1 == first) {
-            // As most come: in order.
+            // The common case: acks arrive in order.
             last[last.length - 1] = end;
             last[last.length - 2] = Math.max(last[last.length - 2], end - MAX_RANGE_LENGTH);
         } else {
@@ -81,12 +82,14 @@ final class ClientUnacked {
         recentAcks.add(settled);
     }
 
-    /// What a next leader must leave here: first and last sequence of each range.
+    /// Returns the unacked messages that the next leader must restore, as pairs of first and last
+    /// sequence.
     long[] unackedRanges() {
         return unacked.toArray();
     }
 
-    /// What was acknowledged lately, which counts whoever has it by then: likewise.
+    /// Returns the recent acks in the same format. They are valid even if the message has another
+    /// owner by then.
     long[] recentAckRanges() {
         return recentAcks.stream().flatMapToLong(LongStream::of).toArray();
     }

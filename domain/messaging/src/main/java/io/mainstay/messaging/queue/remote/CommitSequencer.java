@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Transactions of one session in a raft group that several nodes may lead: one after the other, so that each is known by its number if it must be sent again.
+/// Sends one session's transactions to a replicated raft group one at a time. Each has a number, so
+/// that the leader can deduplicate a retry.
 final class CommitSequencer {
 
     private final Transport transport;
@@ -22,22 +23,22 @@ final class CommitSequencer {
     private long sender;
     private long number = 1;
 
-    /// The step of a transaction in the group.
+    /// A transaction's step in this group.
     record Step(List<TargetedMessage> messages, List<PendingSettlement> settles, Durability level) {}
 
     private record PendingCommit(Step step, Consumer<CommitResult> done) {}
 
-    /// To whoever leads the group.
+    /// Sends steps to the group's current leader.
     interface Transport {
 
-        /// @param onResult told on the session's event loop; [CommitResult#NOT_LEADER] has the step
-        ///     sent again
+        /// @param onResult runs on the session's event loop; [CommitResult#NOT_LEADER] causes a
+        ///     retry
         void send(Step step, Numbered numbered, Consumer<CommitResult> onResult);
     }
 
-    /// @param idGenerator for senders: see [Numbered]
-    /// @param onSettled hears of each delivery that is not in hand any more, on the session's event
-    ///     loop
+    /// @param idGenerator supplies sender ids; see [Numbered]
+    /// @param onSettled runs on the session's event loop for each delivery that is no longer
+    ///     unacked
     CommitSequencer(Transport transport, LongSupplier idGenerator, Consumer<PendingSettlement> onSettled) {
         this.transport = transport;
         this.idGenerator = idGenerator;
@@ -45,7 +46,7 @@ final class CommitSequencer {
         this.sender = idGenerator.getAsLong();
     }
 
-    /// Any thread, as what follows.
+    /// Any thread, like the methods below.
     void add(Step step, Consumer<CommitResult> done) {
         PendingCommit commit = new PendingCommit(step, done);
         synchronized (this) {
@@ -58,7 +59,7 @@ final class CommitSequencer {
         send(commit);
     }
 
-    /// Nobody else sends meanwhile.
+    /// Only one thread sends at a time.
     private void send(PendingCommit commit) {
         transport.send(commit.step, new Numbered(sender, number), result -> onResult(commit, result));
     }
@@ -70,7 +71,7 @@ final class CommitSequencer {
                 complete(commit, result);
             }
             case FAILED -> {
-                // Its number may be in the log, or not.
+                // The number may or may not be in the log.
                 restartNumbering();
                 complete(commit, result);
             }

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/// What cannot be done yet, and is tried again for a while. On one executor only.
+/// Retries tasks that cannot complete yet, until a timeout. Confined to one executor.
 final class DeferredTasks {
 
-    /// A node that leads queues hears of new ones within milliseconds.
+    /// Generous: a leader normally learns of new queues within milliseconds.
     private static final long TIMEOUT_MS = 10_000;
 
     private final LongSupplier nowMs;
@@ -16,13 +16,13 @@ final class DeferredTasks {
 
     private record Attempt(BooleanSupplier work, Runnable onTimeout, long sinceMs) {}
 
-    /// @param nowMs monotonic
+    /// @param nowMs monotonic time
     DeferredTasks(LongSupplier nowMs) {
         this.nowMs = nowMs;
     }
 
-    /// @param work returns whether there is nothing more to do
-    /// @param onTimeout runs when that has been false for too long
+    /// @param work returns true when it is complete
+    /// @param onTimeout runs if `work` has not completed within the timeout
     void runOrDefer(BooleanSupplier work, Runnable onTimeout) {
         if (!work.getAsBoolean()) {
             attempts.add(new Attempt(work, onTimeout, nowMs.getAsLong()));

@@ -12,19 +12,20 @@ import io.mainstay.messaging.queue.leader.LocalQueueSession;
 
 import java.util.function.Function;
 
-/// A consumer that this node itself serves as long as it can, and another one after that: its listener knows this one only. Event loop only.
+/// A consumer that this node serves locally for as long as it can, and that then fails over to
+/// another node. Its listener sees only this wrapper. Event loop only.
 final class FailoverConsumer implements QueueConsumer, DeliveryListener {
 
-    /// Whose consumer it is.
+    /// The session that owns the consumer.
     interface Owner {
 
-        /// What it asks is not served here any more, or not at the moment: it [goes
-        /// on][#failOverTo] elsewhere.
+        /// Called when this node cannot serve the consumer, permanently or for now. The owner
+        /// [fails it over][#failOverTo].
         ///
         /// @return false if there is no other node
         boolean tryFailOver(FailoverConsumer consumer);
 
-        /// It needs nothing more.
+        /// Called when the consumer no longer needs to be tracked.
         void release(FailoverConsumer consumer);
     }
 
@@ -34,18 +35,18 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
     private final DeliveryListener listener;
     private final InOrderUnacked unacked = new InOrderUnacked();
 
-    /// Who serves it.
+    /// The local or remote consumer that currently serves the subscription.
     private volatile QueueConsumer delegate;
 
     private boolean failedOver;
     private boolean subscribed;
     private boolean cancelled;
 
-    /// See [LocalQueueSession#resumePoint]; of a reader of a stream the offset behind the last that
-    /// came.
+    /// See [LocalQueueSession#resumePoint]. For a stream consumer, the offset after the last
+    /// delivery.
     private long resumePoint;
 
-    /// @param subscribeLocally subscribes the listener that it is given at this node
+    /// @param subscribeLocally subscribes the given listener on this node
     FailoverConsumer(
             Owner owner,
             Function<DeliveryListener, QueueConsumer> subscribeLocally,
@@ -56,7 +57,7 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
         this.queue = queue;
         this.spec = spec;
         this.listener = listener;
-        // What it is told comes on the event loop, later.
+        // Safe in the constructor: callbacks arrive later, on the event loop.
         this.delegate = subscribeLocally.apply(this);
     }
 
@@ -64,7 +65,7 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
         return delegate;
     }
 
-    /// Goes on there, with what it has in hand.
+    /// Resumes in the remote session, with the unacked messages.
     void failOverTo(RemoteQueueSession next) {
         failedOver = true;
         delegate =
@@ -77,7 +78,7 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
                         : next.consumeOnLeader(queue, spec, this, null);
     }
 
-    /// It will say nothing more, and has nothing in hand.
+    /// Returns whether the consumer is cancelled and has no unacked messages.
     boolean isDone() {
         return cancelled && unacked.isEmpty();
     }
@@ -111,8 +112,8 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
     @Override
     public void onDelivery(QueueConsumer from, Delivery delivery) {
         if (from != delegate && (isStreamConsumer() || !spec.autoAck())) {
-            // Of a leader that is none any more: the next one has not heard of it, and gives it
-            // again.
+            // A delivery from the former leader. The new leader does not know of it and redelivers
+            // the message.
             DeliveryWindow window = spec.window();
             if (window != null) {
                 window.release(delivery.message().bodyBytes());
@@ -184,7 +185,8 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
         delegate.settle(ranges, settlement);
     }
 
-    /// Where others keep the books it changes nothing.
+    /// Has no effect after a failover, because the remote consumer then tracks the unacked
+    /// messages.
     void trackSettlement(long first, long last, Settlement settlement) {
         if (!failedOver) {
             unacked.settle(first, last, settlement);

@@ -32,15 +32,15 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// [LeaderSession] of a connection that was opened while only this node could lead the raft group.
-/// It asks this node directly, as long as the group stays here. Others may get replicas meanwhile;
-/// with the first change of the leader after that the session becomes a [RemoteQueueSession], and
-/// its client hears nothing of it.
+/// The [LeaderSession] of a connection that was opened while only this node could lead the raft
+/// group. It uses the local leader directly for as long as that remains the leader. Other nodes may
+/// get replicas meanwhile. On the first leader change after that, the session switches to a
+/// [RemoteQueueSession], transparently to its client.
 ///
-/// Event loop only, but for [#onLeaderElected].
+/// Event loop only, except for [#onLeaderElected].
 final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
 
-    /// Sessions are dealt with in the order in which they were made.
+    /// Sessions are processed in creation order.
     static final Comparator<FailoverSession> CREATION_ORDER =
             Comparator.comparingLong(session -> session.number);
 
@@ -52,17 +52,17 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
     private final BooleanSupplier isSingleNode;
     private final Set<FailoverConsumer> consumers = new LinkedHashSet<>();
 
-    /// By queue: what was taken one by one.
+    /// The unacked `basic.get` messages, by queue.
     private final Map<Long, InOrderUnacked> unackedGets = new HashMap<>();
 
     private final CommitSequencer commits;
 
-    /// Whether a next leader asks for this session.
+    /// Whether the session is registered to report to the next leader.
     private boolean registered;
 
     private boolean closed;
 
-    /// Since it moved.
+    /// `null` until the session has failed over.
     private @Nullable RemoteQueueSession remote;
 
     FailoverSession(
@@ -85,7 +85,8 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
         return next == null ? local : next;
     }
 
-    /// The queues are not led here any more, or not at the moment: goes on where they are.
+    /// Fails over to the current leader, because this node is not the leader, permanently or for
+    /// now.
     ///
     /// @return false if there is no other node
     private boolean tryFailOver() {
@@ -110,9 +111,9 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
         return next;
     }
 
-    /// Another term has begun, whoever leads. Any thread.
+    /// Called when a new term has begun, on whichever node. Any thread.
     ///
-    /// @param done runs when the leader was told what is in hand here
+    /// @param done runs after the session's unacked messages were sent to the leader
     void onLeaderElected(int newTerm, Runnable done) {
         try {
             executor.execute(
@@ -124,7 +125,7 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
                         }
                     });
         } catch (RejectedExecutionException e) {
-            // The event loop has ended, and its connections with it.
+            // The event loop has shut down and closed its connections.
             done.run();
         }
     }
@@ -136,7 +137,7 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
         }
     }
 
-    /// With everything else of the session.
+    /// Fails over the whole session.
     @Override
     public boolean tryFailOver(FailoverConsumer consumer) {
         return tryFailOver();
@@ -182,7 +183,7 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
                 switch (outcome) {
                     case GetOutcome.Failed(Reason reason, String _) ->
                             reason == Reason.INACCESSIBLE && tryFailOver();
-                    // The next leader does not know that it was given away.
+                    // The new leader does not know of this delivery.
                     case GetOutcome.Fetched _ -> remote != null && !autoAck;
                     case GetOutcome.Empty _ -> false;
                 };
@@ -228,7 +229,8 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
                         withFailover(failed, next -> next.peek(queue, max, maxBytes, done, failed)));
     }
 
-    /// Asks again elsewhere what was refused since the queue is not led here.
+    /// Retries on the remote session if the request was rejected because this node is not the
+    /// leader.
     private Consumer<Rejected> withFailover(Consumer<Rejected> failed, Consumer<RemoteQueueSession> retry) {
         if (remote != null) {
             return failed;
@@ -279,7 +281,7 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
                         withCountFailover(done, next -> next.checkDelete(queue, ifUnused, ifEmpty, done)));
     }
 
-    /// Where nobody else can lead the group there is no next leader who might ask for a number.
+    /// A single node has no next leader to retry on, so its commits need no numbers.
     @Override
     public void commit(
             List<TargetedMessage> messages,
@@ -295,7 +297,7 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
         }
     }
 
-    /// What is under way here when the leader changes is asked of the next one.
+    /// A commit that is in flight during a leader change is retried on the new leader.
     private void send(CommitSequencer.Step step, Numbered numbered, Consumer<CommitResult> onResult) {
         if (closed) {
             execute(() -> onResult.accept(CommitResult.FAILED));
@@ -334,7 +336,8 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
                 .toList();
     }
 
-    /// It is not in hand any more. What is acknowledged in a transaction is in the log, or not acknowledged: a next leader is told nothing of it.
+    /// Stops tracking the message. A transactional ack is either in the log or void, so it is not
+    /// reported to the next leader.
     private void onCommitted(PendingSettlement item) {
         RemoteQueueSession next = remote;
         if (next != null) {
@@ -350,7 +353,7 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
         try {
             executor.execute(event);
         } catch (RejectedExecutionException e) {
-            // The event loop has ended, and its connections with it.
+            // The event loop has shut down and closed its connections.
         }
     }
 

@@ -4,13 +4,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletionStage;
 
-/// Frames on their way to a node: two calls at a time, so that what comes meanwhile goes together. A call costs both nodes as much as dozens of frames. Thread-safe.
+/// Batches the frames for one node into RPC calls. At most two calls are in flight, so frames that
+/// arrive meanwhile share the next one. A call costs both nodes as much as dozens of frames.
+/// Thread-safe.
 final class FrameBatcher {
 
-    /// Calls that may be unanswered.
+    /// The maximum number of calls without a response.
     private static final int MAX_IN_FLIGHT = 2;
 
-    /// Of a call, unless one frame has more.
+    /// The maximum size of a call, unless a single frame is larger.
     private static final int MAX_BATCH_BYTES = 768 << 10;
 
     private final Transport transport;
@@ -19,10 +21,10 @@ final class FrameBatcher {
     private int inFlight;
     private boolean closed;
 
-    /// Where calls go.
+    /// Sends the calls.
     interface Transport {
-        /// @param number of the call, from 0 on
-        /// @param frames each with its length (4) in front
+        /// @param number the call number, starting at 0
+        /// @param frames the frames, each prefixed with its length (4 bytes)
         CompletionStage<ByteBuffer> call(long number, ByteBuffer frames);
     }
 
@@ -53,7 +55,7 @@ final class FrameBatcher {
         transport.call(number++, frames).whenComplete((response, failure) -> onCallCompleted());
     }
 
-    /// Gives a sign of life if there is nothing to send.
+    /// Sends an empty call if none is in flight.
     synchronized void sendHeartbeat() {
         if (!closed && inFlight == 0) {
             call(ByteBuffer.allocate(0));
@@ -79,7 +81,7 @@ final class FrameBatcher {
         return frames.flip();
     }
 
-    /// Nobody takes anything any more.
+    /// Discards the waiting frames and all later ones.
     synchronized void close() {
         closed = true;
         waiting.clear();

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// What one session sends, in frames that are not too large.
+/// Splits a session's payloads into frames of limited size, and reassembles them.
 ///
 /// ```
 ///  0         8      9
@@ -18,18 +18,17 @@ import java.util.function.Consumer;
 ///  | session | last | bytes
 ///  +---------+------+-------
 /// ```
-/// `last` is 1 in the frame that completes a parcel. Parcels of different sessions may stand between each other's frames.
+/// `last` is 1 in the frame that completes a payload. Frames of different sessions may interleave.
 final class FrameSplitter {
 
-    /// Of a frame.
     static final int MAX_FRAME_BYTES = 512 << 10;
 
     private static final int HEADER_BYTES = Long.BYTES + 1;
 
-    /// What has begun to come, by session.
+    /// Partially received payloads, by session.
     private final Map<Long, ByteArrayOutputStream> partial = new ConcurrentHashMap<>();
 
-    /// A whole one.
+    /// A complete payload.
     record SessionPayload(long session, ByteBuffer bytes) {}
 
     static void send(long session, ByteBuffer bytes, Consumer<ByteBuffer> link) {
@@ -43,7 +42,8 @@ final class FrameSplitter {
         } while (bytes.hasRemaining());
     }
 
-    /// The parcel that the frame completes, or `null`. Frames of one node only, in their order.
+    /// Returns the payload that this frame completes, or `null`. Pass only the frames of one node,
+    /// in order.
     @Nullable SessionPayload reassemble(ByteBuffer frame) {
         Check.that(frame.remaining() >= HEADER_BYTES, "Queue session frame is shorter than its header: %d bytes", frame.remaining());
         long session = frame.getLong();

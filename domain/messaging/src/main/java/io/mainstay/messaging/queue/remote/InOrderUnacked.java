@@ -4,16 +4,17 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 
 import org.agrona.collections.LongArrayQueue;
 
-/// What a client got of a queue and has not settled, where nobody asks for it unless the queue gets another leader: it costs next to nothing as long as messages come and are
-/// settled in their order. Event loop only.
+/// Tracks a client's unacked messages in one queue, for use only after a failover. Costs almost
+/// nothing while messages are delivered and settled in order. Event loop only.
 final class InOrderUnacked {
 
-    /// What came in order, if nothing else is in hand.
+    /// The unacked sequences, while all of them are in order.
     private final LongArrayQueue inOrder = new LongArrayQueue();
 
     private long last;
 
-    /// Everything, once something was out of order, until nothing is left; and what was acknowledged lately.
+    /// Holds all unacked sequences from the first out-of-order one until none remain. Also holds
+    /// the recent acks.
     private final ClientUnacked fallback = new ClientUnacked();
 
     boolean isEmpty() {
@@ -43,7 +44,7 @@ final class InOrderUnacked {
         }
     }
 
-    /// All of it, for who goes on with it.
+    /// Returns all tracked state, for the session that resumes with it.
     ClientUnacked toClientUnacked() {
         while (!inOrder.isEmpty()) {
             fallback.add(inOrder.pollLong());

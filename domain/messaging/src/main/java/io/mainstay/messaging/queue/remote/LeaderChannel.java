@@ -17,21 +17,22 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
-/// What one session, or one log, asks of the node that leads a raft group, and its answers. Any
-/// thread may ask; answers come on its executor.
+/// Carries the requests of one session or log to a raft group's leader, and the responses back.
+/// Callable from any thread; responses arrive on its executor.
 ///
-/// It outlives the leader: as soon as there is one again it opens there, its [Listener] says what
-/// that one must know, and calls that were not answered are made again. A call ends without an
-/// answer only if nobody has led the group for too long.
+/// The channel survives a failover. It reopens on the new leader, its [Listener] resends the state
+/// that the leader needs, and calls without a response are retried. A call fails only if the group
+/// has had no leader for too long.
 final class LeaderChannel {
 
-    /// Of [RemoteSessionManager]: never a line.
+    /// A session id that [RemoteSessionManager] never assigns to a channel.
     static final long NOT_OPEN = 0;
 
-    /// Of sessions that came to nothing the latest few are not named.
+    /// Limits the list of previous sessions. Beyond it, the most recent unconfirmed ones are
+    /// omitted.
     private static final int MAX_PREVIOUS_SESSIONS = 15;
 
-    /// Lines are dealt with in the order in which they were made.
+    /// Channels are processed in creation order.
     static final Comparator<LeaderChannel> CREATION_ORDER = Comparator.comparingLong(channel -> channel.number);
 
     final int group;
@@ -40,21 +41,21 @@ final class LeaderChannel {
     private final Executor executor;
     private final Listener listener;
 
-    /// In their order. Guarded by this, as everything below.
+    /// Pending calls, in order. Guarded by `this`, like all fields below.
     private final Map<Long, Call> calls = new LinkedHashMap<>();
 
     private long lastCall;
     private long id = NOT_OPEN;
 
-    /// Sessions that a leader may know: the last that was heard of, and those behind it.
+    /// The sessions that a leader may know: the last one that got a response, and all later ones.
     private long[] previousSessions = {};
 
     private int node;
 
-    /// That the leader was known to lead in when the line opened.
+    /// The leader's known term when the channel opened.
     private int term;
 
-    /// Somebody sees to it that it opens.
+    /// Whether an attempt to open the channel is pending.
     private boolean opening;
 
     private boolean closed;
@@ -62,23 +63,24 @@ final class LeaderChannel {
     private record Call(
             SessionRequest request, Consumer<SessionResponse.CallResponse> onResponse, Runnable onNoResponse, boolean retriable, long sinceMs) {}
 
-    /// Who hears what is told without being asked. On the executor.
+    /// Receives the channel's events and the responses that belong to no call. Runs on the
+    /// executor.
     interface Listener {
 
-        /// The line is open at a leader who knows nothing of this session: [#request] what is to be
-        /// known there. Holds the line.
+        /// Called when the channel has opened on a leader that does not know this session. The
+        /// listener must [#send] its state. The channel's lock is held.
         void onOpened();
 
         void onResponse(SessionResponse response);
 
-        /// Nothing more for the moment.
+        /// Called at the end of a batch of responses.
         void onBatchEnd();
 
-        /// Nobody has led the group for so long that those who wait are refused.
+        /// Called when the group has had no leader for so long that waiting requests are rejected.
         default void onLeaderTimeout() {}
     }
 
-    /// @param executor runs one task after the other
+    /// @param executor must run tasks sequentially
     LeaderChannel(RemoteSessionManager manager, int group, Executor executor, Listener listener) {
         this.number = manager.nextId();
         this.manager = manager;
@@ -87,12 +89,13 @@ final class LeaderChannel {
         this.listener = listener;
     }
 
-    /// Where it is open, or was last.
+    /// Returns the node on which the channel is, or was last, open.
     synchronized int node() {
         return node;
     }
 
-    /// Asks at once if the line is open. If not, [Listener#onOpened] is to say it when it opens.
+    /// Sends the request if the channel is open. Otherwise drops it and opens the channel;
+    /// [Listener#onOpened] must then resend it.
     synchronized void send(SessionRequest request) {
         if (id == NOT_OPEN) {
             scheduleOpen();
@@ -101,15 +104,15 @@ final class LeaderChannel {
         }
     }
 
-    /// Asks what has an answer.
+    /// Sends a request that has a response, and retries it after a failover.
     ///
-    /// @param request given the number of the call
-    /// @param onNoResponse runs in place of `onResponse` if no answer comes
+    /// @param request builds the request from the call number
+    /// @param onNoResponse runs instead of `onResponse` if no response arrives
     void call(LongFunction<SessionRequest> request, Consumer<SessionResponse.CallResponse> onResponse, Runnable onNoResponse) {
         call(request, onResponse, onNoResponse, true);
     }
 
-    /// As above, of something that has no meaning for the next leader.
+    /// Like [#call], for a request that is meaningless to the next leader and is not retried.
     void callOnce(LongFunction<SessionRequest> request, Consumer<SessionResponse.CallResponse> onResponse, Runnable onNoResponse) {
         call(request, onResponse, onNoResponse, false);
     }
@@ -126,7 +129,7 @@ final class LeaderChannel {
         return id != NOT_OPEN;
     }
 
-    /// Nobody asks any more: the leader lets go of what this session has there.
+    /// Closes the channel, and makes the leader release the session's state.
     synchronized void abandon() {
         if (id != NOT_OPEN) {
             send(new SessionRequest.Close(0));
@@ -134,7 +137,7 @@ final class LeaderChannel {
         close();
     }
 
-    /// Nobody asks any more, and the leader knows.
+    /// Closes the channel locally, after the leader has closed the session.
     synchronized void close() {
         manager.unregister(id, this);
         id = NOT_OPEN;
@@ -148,7 +151,7 @@ final class LeaderChannel {
         }
     }
 
-    /// On the executor.
+    /// Runs on the executor.
     private synchronized void openNow() {
         if (closed || id != NOT_OPEN) {
             opening = false;
@@ -172,9 +175,10 @@ final class LeaderChannel {
         calls.values().forEach(call -> send(call.request));
     }
 
-    /// Somebody leads the group since that term: if the line is older it opens anew.
+    /// Reopens the channel if it was opened before `newTerm`. Called when a new leader announces
+    /// itself.
     ///
-    /// @param done runs when it has
+    /// @param done runs afterwards
     void onLeaderElected(int newTerm, Runnable done) {
         boolean submitted =
                 execute(
@@ -192,12 +196,12 @@ final class LeaderChannel {
         }
     }
 
-    /// Tries again, if it is not open. Any thread.
+    /// Tries to open the channel, unless it is open. Any thread.
     void retryOpen() {
         execute(this::openNow);
     }
 
-    /// Refuses who waits for longer than that. Any thread.
+    /// Fails the calls that have been waiting since `cutoffMs` or longer. Any thread.
     void expireCalls(long cutoffMs) {
         List<Call> expired = new ArrayList<>();
         synchronized (this) {
@@ -219,9 +223,9 @@ final class LeaderChannel {
                 });
     }
 
-    /// The link's thread.
+    /// Runs on the link's thread.
     ///
-    /// @param session that was told
+    /// @param session the session that the responses are for
     void onReceived(long session, ByteBuffer responses) {
         execute(
                 () -> {
@@ -237,7 +241,8 @@ final class LeaderChannel {
                 });
     }
 
-    /// Whether that is the open one, which the leader knows then.
+    /// Returns whether this is the open session. If so, the leader knows it, and earlier sessions
+    /// are dropped from the list.
     private synchronized boolean confirmSession(long session) {
         if (id != session) {
             return false;
@@ -250,7 +255,7 @@ final class LeaderChannel {
 
     private void handle(SessionResponse response) {
         switch (response) {
-            // It is about to say so of the whole session.
+            // The leader is about to report this for the whole session.
             case SessionResponse.Rejected rejected when rejected.reason() == Reason.INACCESSIBLE -> onDisconnected();
             case SessionResponse.NotSubscribed rejected when rejected.reason() == Reason.INACCESSIBLE -> onDisconnected();
             case SessionResponse.CallResponse callResponse -> {
@@ -271,7 +276,8 @@ final class LeaderChannel {
         return calls.remove(call);
     }
 
-    /// The leader can be reached no more, or is none: goes on with the next one. Any thread.
+    /// Called when the leader is unreachable or no longer the leader. The channel reopens on the
+    /// next one. Any thread.
     void onDisconnected() {
         List<Call> failed = new ArrayList<>();
         synchronized (this) {
@@ -300,13 +306,13 @@ final class LeaderChannel {
         id = NOT_OPEN;
     }
 
-    /// @return false if nothing runs any more
+    /// @return false if the executor has shut down
     boolean execute(Runnable task) {
         try {
             executor.execute(task);
             return true;
         } catch (RejectedExecutionException e) {
-            // The event loop has ended, and its connections with it.
+            // The event loop has shut down and closed its connections.
             return false;
         }
     }

@@ -4,25 +4,25 @@ import io.mainstay.messaging.queue.leader.QueueDispatcher;
 
 import org.jspecify.annotations.Nullable;
 
-/// What this node knows of the others and of the topology, which may be a moment old. Any thread.
+/// This node's view of the other nodes and of the topology. It may be slightly stale. Any thread.
 public interface QueueClusterView {
 
-    /// @param term in which the node leads; a higher one is newer. 0 where that is not known
+    /// @param term the leader's term; a higher one is newer; 0 if unknown
     record Leader(int node, int term) {}
 
-    /// Who leads the raft group; `null` if nobody is known.
+    /// Returns the raft group's leader, or `null` if none is known.
     @Nullable Leader leader(int group);
 
-    /// Whether the node can be reached.
     boolean isReachable(int node);
 
     /// See [io.mainstay.messaging.api.TopologyView#revision].
     long revision();
 
-    /// Whether there is a queue of that id.
+    /// Returns whether a queue with this id exists.
     boolean hasQueue(long id);
 
-    /// This node's own member of the raft group, from which its clients may read streams; `null` if it has none.
+    /// Returns the dispatcher of this node's replica, from which its clients may read streams;
+    /// `null` if it has no replica.
     default @Nullable QueueDispatcher localReplica(int group) {
         return null;
     }

@@ -7,20 +7,21 @@ import java.nio.ByteBuffer;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Numbers of queues, as nodes tell the others.
+/// One page of queue stats, as nodes exchange them.
 ///
-/// @param byQueue by id
-/// @param more whether there are others behind the last one
+/// @param byQueue the stats by queue id
+/// @param more whether more queues follow the last one
 public record QueueStatsPage(SortedMap<Long, QueueStats> byQueue, boolean more) {
 
-    /// Queues in one answer: each takes 160 bytes at most.
+    /// The maximum number of queues per response. Each takes at most 160 bytes.
     private static final int MAX_QUEUES = 4_000;
 
-    /// Asks for queues behind an id that the node leads.
+    /// Requests the stats of the queues that a node leads, after a given id.
     public static final RpcMethod<Long, QueueStatsPage> LEADER_STATS =
             rpc(RpcMethod.Numbers.MESSAGING_STATS);
 
-    /// Asks for streams behind an id that the node has a copy of and that its own clients read there: numbers of these readers.
+    /// Requests the stats of the stream consumers that a node serves from its own replicas, after a
+    /// given id.
     public static final RpcMethod<Long, QueueStatsPage> REPLICA_READER_STATS =
             rpc(RpcMethod.Numbers.MESSAGING_READERS);
 
@@ -52,7 +53,7 @@ public record QueueStatsPage(SortedMap<Long, QueueStats> byQueue, boolean more) 
                 });
     }
 
-    /// The answer to one who knows all up to `afterId`.
+    /// Returns the page that follows the id `afterId`.
     public static QueueStatsPage of(SortedMap<Long, QueueStats> all, long afterId) {
         SortedMap<Long, QueueStats> page = new TreeMap<>();
         for (var entry : all.tailMap(afterId + 1).entrySet()) {

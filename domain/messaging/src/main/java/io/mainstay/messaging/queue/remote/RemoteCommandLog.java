@@ -15,25 +15,27 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// The log of a raft group as a node writes messages to it that may not lead the group. Thread-safe.
+/// Forwards publish proposals to a raft group's leader, which may be another node. Thread-safe.
 ///
-/// What was not answered is sent again to whoever leads next, in order and under its number: the log takes it once ([io.mainstay.messaging.queue.command.QueueCommand.Numbered]),
-/// and nothing before what was sent earlier.
+/// After a failover, proposals without a response are resent in order and with their original
+/// numbers. The state machine applies each only once, and never before an earlier one; see
+/// [io.mainstay.messaging.queue.command.QueueCommand.Numbered].
 final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener {
 
-    /// Guards everything here, so that an opening line finds all of it. Never held where somebody is answered.
+    /// Its monitor guards all state here, so that a channel that opens sees all proposals. Never
+    /// held while a completion runs.
     private final LeaderChannel channel;
 
     private final RemoteSessionManager manager;
 
-    /// In their order.
+    /// Proposals without a final response, in order.
     private final ArrayDeque<PendingProposal> inFlight = new ArrayDeque<>();
 
     private long sender;
     private long lastNumber;
     private long lastCall;
 
-    /// Nobody has led the group for so long that nobody waits any more.
+    /// Set when the group has had no leader for so long that proposals no longer wait.
     private boolean timedOut;
 
     private static final class PendingProposal {
@@ -41,13 +43,13 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
         final long newestQueue;
         long number;
 
-        /// How often it was sent under its present number.
+        /// The number of times the proposal was sent under its current number.
         int attempts;
 
-        /// The leader's final rejection, held until all parcels before this one have a response.
+        /// The leader's final rejection, held until all earlier proposals have a response.
         ProposalOutcome.@Nullable Rejected rejection;
 
-        /// Of the latest attempt: answers to earlier ones mean nothing.
+        /// The call number of the latest attempt. Responses to earlier attempts are ignored.
         long call;
 
         PendingProposal(Proposal proposal, long newestQueue) {
@@ -99,7 +101,7 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
 
     private void send(PendingProposal item) {
         item.call = ++lastCall;
-        // A closed line drops it, and sends it again when it opens.
+        // A closed channel drops the request; it is resent when the channel opens.
         item.attempts += channel.isOpen() ? 1 : 0;
         item.rejection = null;
         channel.send(
@@ -140,8 +142,8 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
         completions.forEach(Runnable::run);
     }
 
-    /// A rejected number never enters the log, so the parcels behind it need new ones. That must
-    /// wait for those in front of it: they may be in the log, and would be stored twice.
+    /// A rejected number never enters the log, so later proposals need new numbers. Renumbering
+    /// must wait for the earlier proposals: they may be in the log, and would be stored twice.
     private void removeRejected(List<Runnable> completions) {
         boolean removed = false;
         for (PendingProposal first = inFlight.peek();
@@ -166,7 +168,7 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
         return null;
     }
 
-    /// What its publishers are told; `null` if it must be sent again.
+    /// Returns the outcome for the proposal's publishers; `null` if the proposal must be resent.
     private @Nullable ProposalOutcome finalOutcome(PendingProposal item, ProposalOutcome outcome) {
         return switch (outcome) {
             case ProposalOutcome.Applied(long offset, List<Object> replies) -> {
@@ -174,12 +176,12 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
                     yield new ProposalOutcome.Applied(offset, replies.subList(1, replies.size()));
                 }
                 if (item == inFlight.peek()) {
-                    // The log has lost what came before: that was content with the leader's memory.
+                    // The log has lost earlier proposals, which were only in the leader's memory.
                     restartNumbering();
                 }
                 yield null;
             }
-            // Of a first attempt nothing can be in the log already.
+            // On a first attempt, the proposal cannot be in the log already.
             case ProposalOutcome.Rejected(Reason reason, String _)
                     when reason == Reason.DISK_FULL && item.attempts == 1 ->
                     outcome;
@@ -190,7 +192,8 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
         };
     }
 
-    /// Counts from 1 on, under another name, and sends everything that is unanswered: none of it is in the log, nor will be under the name before.
+    /// Restarts the numbering at 1 under a new sender id, and resends all proposals in flight. None
+    /// of them is in the log, or will be under the old id.
     private void restartNumbering() {
         sender = manager.nextId();
         lastNumber = 0;
@@ -214,14 +217,15 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
             timedOut = true;
             expired = new ArrayList<>(inFlight);
             inFlight.clear();
-            // Some may be in the log, or come there yet.
+            // Some of these proposals may be in the log, or may still reach it.
             sender = manager.nextId();
             lastNumber = 0;
         }
         expired.forEach(item -> item.proposal.completion().onComplete(leaderlessOutcome(item.proposal)));
     }
 
-    /// What goes to queues that are gone is in no queue, and confirmed.
+    /// Queues of an in-memory group are lost with their node, so messages for them are dropped and
+    /// confirmed.
     private ProposalOutcome leaderlessOutcome(Proposal proposal) {
         if (GroupKind.SCRATCH.has(channel.group)) {
             return new ProposalOutcome.Applied(

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// The way of transactions to the node that leads the raft group.
+/// Sends transactions to the remote leader of a raft group.
 ///
-/// @param revision of the topology, as this node knows it
+/// @param revision supplies this node's topology revision
 record RemoteCommitSender(LeaderChannel channel, LongSupplier revision) implements CommitSequencer.Transport {
 
     @Override
@@ -32,7 +32,8 @@ record RemoteCommitSender(LeaderChannel channel, LongSupplier revision) implemen
                 response -> {
                     CommitResult result = ((SessionResponse.Committed) response).result();
                     if (result == CommitResult.NOT_LEADER) {
-                        // The next leader is asked as soon as there is one.
+                        // Reopen the channel, so that the retry goes to the next leader as soon as
+                        // there is one.
                         channel.onDisconnected();
                     }
                     onResult.accept(result);
@@ -45,7 +46,7 @@ record RemoteCommitSender(LeaderChannel channel, LongSupplier revision) implemen
         return new SessionRequest.Settled(item.queue().id(), consumer, item.sequence(), item.settlement());
     }
 
-    /// As whom the leader knows a consumer that may have moved there.
+    /// Returns the consumer that the leader knows, for a consumer that may have failed over.
     static @Nullable QueueConsumer unwrap(@Nullable QueueConsumer consumer) {
         return consumer instanceof FailoverConsumer failover ? failover.delegate() : consumer;
     }

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// A consumer of a queue that another node leads. Event loop only.
+/// A consumer of a queue whose leader is another node. Event loop only.
 ///
-/// Its window is this node's: what the leader sends and the window does not take yet waits here, a
-/// [RemoteDeliveryWindow] full at most. It knows what came and is not settled: a range which its
-/// listener settles means nothing else, and the next leader leaves that here.
+/// Its delivery window is local. Deliveries that the window does not accept yet are buffered here,
+/// up to one [RemoteDeliveryWindow]. The consumer tracks its unacked messages, so that settling a
+/// range affects only those, and so that it keeps them after a failover.
 final class RemoteConsumer implements QueueConsumer {
 
     private final LeaderChannel channel;
@@ -30,27 +30,26 @@ final class RemoteConsumer implements QueueConsumer {
     private final ConsumerSpec spec;
     private final DeliveryListener listener;
 
-    /// What the listener was told of and has not settled.
+    /// Deliveries that the listener has received and not settled.
     private final ClientUnacked unacked;
 
-    /// What came and has no room yet.
+    /// Deliveries that wait for capacity in the window.
     private final ArrayDeque<Delivery> buffered = new ArrayDeque<>();
 
-    /// Bytes for which the leader does not know yet that there is room again.
+    /// Bytes forwarded to the client and not yet credited to the leader.
     private long forwardedBytes;
 
     private boolean needsFlush;
     private boolean subscribed;
 
-    /// See [SessionResponse.Subscribed]; of a reader of a stream the offset behind the last that
-    /// came.
+    /// See [SessionResponse.Subscribed]. For a stream consumer, the offset after the last delivery.
     private long resumePoint;
 
     private boolean cancelled;
     private volatile long nextOffset = -1;
 
-    /// @param onReleased runs when it is cancelled and has nothing in hand
-    /// @param prior `null`: it is new
+    /// @param onReleased runs when the consumer is cancelled and has no unacked messages
+    /// @param prior `null` for a new consumer
     RemoteConsumer(
             LeaderChannel channel,
             Runnable onReleased,
@@ -71,7 +70,7 @@ final class RemoteConsumer implements QueueConsumer {
         this.cancelled = prior != null && prior.cancelled;
     }
 
-    /// What a consumer has that was subscribed at this node itself.
+    /// The state of a consumer that this node served locally before.
     ///
     /// @param resumePoint see [SessionResponse.Subscribed]
     record PriorState(ClientUnacked unacked, long resumePoint, boolean cancelled) {}
@@ -80,7 +79,7 @@ final class RemoteConsumer implements QueueConsumer {
         return number;
     }
 
-    /// Whether its listener knows that it is subscribed.
+    /// Returns whether the listener has been notified of the subscription.
     boolean isSubscribed() {
         return subscribed;
     }
@@ -91,7 +90,7 @@ final class RemoteConsumer implements QueueConsumer {
 
     // --- from the leader -------------------------------------------------------------------------
 
-    /// A leader hears of it for the first time.
+    /// Subscribes, or resumes, on a leader that does not know this consumer yet.
     void subscribe() {
         if (!subscribed) {
             channel.send(new SessionRequest.Consume(number, queue.id(), spec, null));
@@ -211,7 +210,7 @@ final class RemoteConsumer implements QueueConsumer {
         return nextOffset;
     }
 
-    /// A transaction has settled it, or given it back.
+    /// Called when a transaction has settled or requeued the message.
     void onCommitted(long sequence) {
         unacked.remove(sequence);
         releaseIfDone();
@@ -267,7 +266,8 @@ final class RemoteConsumer implements QueueConsumer {
                 });
     }
 
-    /// What the client was not told of goes back; of what needs no acknowledgement there is nothing else than to tell it.
+    /// Requeues the buffered deliveries. With auto-ack they are already settled, so they must be
+    /// forwarded instead.
     private void drainBuffer() {
         if (spec.autoAck()) {
             List.copyOf(buffered).forEach(this::forward);

@@ -2,18 +2,19 @@ package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 
-/// How much may be on its way to a consumer at another node, or wait there: a mebibyte, and one delivery of any size. Thread-safe.
+/// Limits the deliveries in transit to a remote consumer or buffered on its node: 1 MiB, plus one
+/// delivery of any size. Thread-safe.
 final class RemoteDeliveryWindow implements DeliveryWindow {
 
     static final long MAX_BYTES = 1 << 20;
 
-    /// What a delivery takes beside its body.
+    /// The overhead per delivery, in addition to its body.
     private static final int OVERHEAD_BYTES = 256;
 
     private long bytes;
     private boolean closed;
 
-    /// Somebody waits for room.
+    /// Whether a delivery is waiting for credit.
     private boolean blocked;
 
     static long cost(int bodyBytes) {
@@ -41,19 +42,19 @@ final class RemoteDeliveryWindow implements DeliveryWindow {
         bytes -= cost(bodyBytes);
     }
 
-    /// So much waits already at the other node.
+    /// Accounts for deliveries that are already buffered on the remote node.
     synchronized void reserve(long waitingBytes) {
         bytes += waitingBytes;
     }
 
-    /// Nothing more arrives there.
+    /// Stops deliveries, because they can no longer reach the remote node.
     synchronized void close() {
         closed = true;
     }
 
-    /// Deliveries of so much went on to the client.
+    /// Adds credit for deliveries that were forwarded to the client.
     ///
-    /// @return whether somebody waits for the room that there is again
+    /// @return whether this unblocks a waiting delivery
     synchronized boolean addCredit(long forwardedBytes) {
         bytes -= forwardedBytes;
         boolean opens = blocked && bytes < MAX_BYTES && !closed;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// A message that a client published at another node.
+/// A message that a client published on another node.
 record RemoteMessage(
         String exchange,
         String routingKey,

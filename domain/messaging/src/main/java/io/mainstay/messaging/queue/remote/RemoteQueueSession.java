@@ -35,8 +35,9 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
-/// [LeaderSession] for a raft group that another node leads, and the next one after that: consumers go on there with what they have in hand. Streams are read here, where this node
-/// has a copy of them.
+/// A [LeaderSession] for a raft group whose leader is another node. After a failover, its consumers
+/// resume on the new leader with their unacked messages. Streams are read locally if this node has
+/// a replica.
 final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener, FailoverConsumer.Owner {
 
     private final RemoteSessionManager manager;
@@ -44,10 +45,10 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
     private final Map<Long, RemoteConsumer> consumers = new ConcurrentHashMap<>();
     private final AtomicLong lastConsumer = new AtomicLong();
 
-    /// Those with something new.
+    /// The consumers that received something in the current batch.
     private final Set<RemoteConsumer> notified = new LinkedHashSet<>();
 
-    /// By queue: what was taken one by one. Event loop only.
+    /// The unacked `basic.get` messages, by queue. Event loop only.
     private final Map<Long, ClientUnacked> unackedGets = new LinkedHashMap<>();
 
     private final RemoteCommitSender commitSender;
@@ -55,7 +56,7 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
     private final int group;
     private final Executor executor;
 
-    /// For readers of streams; made for the first one. Event loop only.
+    /// Serves stream consumers; created for the first one. Event loop only.
     private @Nullable StreamReplicaSession replicaSession;
 
     RemoteQueueSession(RemoteSessionManager manager, int group, Executor executor) {
@@ -71,12 +72,12 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
         return channel;
     }
 
-    /// These were taken one by one at this node itself, before the line was open.
+    /// Adopts `basic.get` messages that were fetched locally, before the channel was open.
     void adoptUnacked(long queue, ClientUnacked unacked) {
         unackedGets.put(queue, unacked);
     }
 
-    // --- asking ----------------------------------------------------------------------------------
+    // --- requests -------------------------------------------------------------------------------
 
     @Override
     public QueueConsumer consume(QueueView queue, ConsumerSpec spec, DeliveryListener listener) {
@@ -95,7 +96,7 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
         return replicaSession;
     }
 
-    /// This node's copy of the stream is none to read from: the reader goes on at the leader.
+    /// The local replica cannot serve reads, so the consumer moves to the leader.
     @Override
     public boolean tryFailOver(FailoverConsumer reader) {
         reader.failOverTo(this);
@@ -105,9 +106,9 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
     @Override
     public void release(FailoverConsumer reader) {}
 
-    /// As [#consume], at the leader in any case.
+    /// Like [#consume], but always on the leader.
     ///
-    /// @param prior of one that was subscribed before at this node itself
+    /// @param prior the state of a consumer that this node served locally before
     QueueConsumer consumeOnLeader(
             QueueView queue,
             ConsumerSpec spec,
@@ -137,7 +138,7 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
         }
     }
 
-    /// They may be on their way to the leader, or not have left.
+    /// Earlier publishes may still be in transit to the leader, or not sent yet.
     @Override
     public boolean awaitsPendingPublishes() {
         return false;
@@ -249,18 +250,18 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
         commits.add(new CommitSequencer.Step(messages, settles, durability), done);
     }
 
-    /// For who numbers transactions itself.
+    /// Returns the transport, for a caller that numbers its transactions itself.
     CommitSequencer.Transport commitTransport() {
         return commitSender;
     }
 
-    /// A transaction has settled that, or given it back.
+    /// Called when a transaction has settled or requeued the message.
     void onCommitted(PendingSettlement settled) {
         QueueConsumer source = settled.consumer();
         if (RemoteCommitSender.unwrap(source) instanceof RemoteConsumer consumer) {
             consumer.onCommitted(settled.sequence());
         } else if (source != null) {
-            // It reads a stream at this node, and nobody else knows of it.
+            // The consumer reads a stream from the local replica, so the leader does not know it.
             source.settle(settled.sequence(), settled.sequence(), settled.settlement());
         } else {
             ClientUnacked unacked = unackedGets.get(settled.queue().id());
@@ -292,7 +293,7 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
                 });
     }
 
-    // --- hearing ---------------------------------------------------------------------------------
+    // --- responses ------------------------------------------------------------------------------
 
     @Override
     public void onOpened() {
@@ -360,7 +361,7 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
         notified.clear();
     }
 
-    /// Consumers wait as long as it takes; who wants to be one now is refused.
+    /// Established consumers wait indefinitely. Pending subscriptions are rejected.
     @Override
     public void onLeaderTimeout() {
         consumers.forEach(

@@ -24,13 +24,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/// The sessions of this node's connections with queues that other nodes lead. Thread-safe.
+/// Manages the sessions of this node's connections with queues whose leader is another node.
+/// Thread-safe.
 public final class RemoteSessionManager {
 
-    /// No session of a node.
+    /// The session id of node-level requests.
     static final long NODE_SESSION = 0;
 
-    /// After which exclusive and non-durable queues of a node that cannot be reached count as gone with it.
+    /// The time after which an unreachable node's exclusive and non-durable queues count as lost.
     private static final long NODE_LOST_TIMEOUT_MS = 3_000;
 
     private final SessionLink link;
@@ -38,42 +39,43 @@ public final class RemoteSessionManager {
     private final LongSupplier nowMs;
     private final long leaderTimeoutMs;
 
-    /// Of open lines. Numbers are not those of an earlier process, which a leader may still know.
+    /// The last id assigned. Ids differ from those of an earlier process, which a leader may still
+    /// know.
     private final AtomicLong lastId;
 
     private final Map<Long, LeaderChannel> openChannels = new ConcurrentHashMap<>();
 
-    /// By raft group: all lines that were used and are not closed.
+    /// All channels that have been used and are not closed, by raft group.
     private final Map<Integer, Set<LeaderChannel>> channelsByGroup = new ConcurrentHashMap<>();
 
-    /// By raft group: sessions that are not here yet.
+    /// Sessions that may have to fail over from the local leader, by raft group.
     private final Map<Integer, Set<FailoverSession>> failoverSessions = new ConcurrentHashMap<>();
 
-    /// Lines that wait for a leader, and since when.
+    /// The channels that wait for a leader, and since when.
     private final Map<LeaderChannel, Long> awaitingLeader = new ConcurrentSkipListMap<>(LeaderChannel.CREATION_ORDER);
 
-    /// What is to be tried again.
+    /// Tasks to retry on the next tick.
     private final Queue<Runnable> retries = new ConcurrentLinkedQueue<>();
 
-    /// By raft group: who said last that it leads, or behaves so.
+    /// The node that last announced itself as leader, or responded as one, by raft group.
     private final Map<Integer, QueueClusterView.Leader> announcedLeaders = new ConcurrentHashMap<>();
 
-    /// Nodes whose connection has ended, while lines do not know it yet.
+    /// Disconnected nodes whose channels have not been notified yet.
     private final Set<Integer> disconnectedNodes = ConcurrentHashMap.newKeySet();
 
-    /// By node: how often that happened.
+    /// The number of disconnects, by node.
     private final Map<Integer, Integer> disconnectCounts = new ConcurrentHashMap<>();
 
-    /// By node: what has come of parcels.
+    /// Reassembles incoming frames, by node.
     private final Map<Integer, FrameSplitter> splitters = new ConcurrentHashMap<>();
 
-    /// Asks for the next [#tick] within milliseconds.
+    /// Requests the next [#tick] within milliseconds.
     private volatile Runnable tickTrigger = () -> {};
 
-    /// @param cluster asked for leaders where nobody has [said][#onLeaderElected] that it leads
-    /// @param random where numbers of this process begin
-    /// @param nowMs monotonic
-    /// @param leaderTimeoutMs how long clients wait for a leader before they are refused
+    /// @param cluster supplies the leader if no node has [announced itself][#onLeaderElected]
+    /// @param random seeds the ids of this process
+    /// @param nowMs monotonic time
+    /// @param leaderTimeoutMs how long client requests wait for a leader before they are rejected
     public RemoteSessionManager(
             SessionLink link,
             QueueClusterView cluster,
@@ -87,8 +89,8 @@ public final class RemoteSessionManager {
         this.leaderTimeoutMs = leaderTimeoutMs;
     }
 
-    /// Has that run when there is something to do with the next [#tick], or with that of the
-    /// [ServedSessionManager]. Any thread runs it.
+    /// Sets the callback that runs when the next [#tick], or that of the [ServedSessionManager],
+    /// has work. It may run on any thread.
     public void setTickTrigger(Runnable trigger) {
         tickTrigger = trigger;
     }
@@ -102,16 +104,16 @@ public final class RemoteSessionManager {
         return new RemoteQueueSession(this, group, executor);
     }
 
-    /// For a raft group that only this node can lead, until others can.
+    /// Opens a session for a raft group that only this node can lead so far.
     ///
-    /// @param local the connection's session at this node
-    /// @param isSingleNode whether this node is the only one of its cluster
+    /// @param local the connection's local session
+    /// @param isSingleNode whether this node is the only one in its cluster
     public LeaderSession session(
             int group, LocalQueueSession local, Executor executor, BooleanSupplier isSingleNode) {
         return new FailoverSession(this, group, local, executor, isSingleNode);
     }
 
-    /// The session has something that the next leader must know.
+    /// Registers a session that has state to report to the next leader.
     void add(int group, FailoverSession session) {
         failoverSessions.computeIfAbsent(group, id -> new ConcurrentSkipListSet<>(FailoverSession.CREATION_ORDER))
                 .add(session);
@@ -124,7 +126,7 @@ public final class RemoteSessionManager {
         }
     }
 
-    /// The way of messages into a log that another node may lead.
+    /// Returns a log that forwards publishes to the group's leader, which may be another node.
     public QueueCommandLog log(int group) {
         return new RemoteCommandLog(this, group);
     }
@@ -133,7 +135,7 @@ public final class RemoteSessionManager {
         return nowMs.getAsLong();
     }
 
-    /// Different from each other, and from those of other processes.
+    /// Returns an id that is unique, also across processes.
     long nextId() {
         return lastId.incrementAndGet();
     }
@@ -151,19 +153,19 @@ public final class RemoteSessionManager {
         return cluster.localReplica(group);
     }
 
-    /// Sessions with the group are served at that node.
+    /// Records that the given node serves the group's sessions.
     void onLeaderConfirmed(int group, int node) {
         if (announcedLeaders.get(group) == null) {
             announcedLeaders.putIfAbsent(group, new QueueClusterView.Leader(node, 0));
         }
     }
 
-    /// The node says that it does not lead the group.
+    /// Called when the node reports that it is not the group's leader.
     void onNotLeader(int group, int node) {
         announcedLeaders.computeIfPresent(group, (id, leader) -> leader.node() == node ? null : leader);
     }
 
-    /// Whether somebody is known who leads the group and can be reached.
+    /// Returns whether the group has a known, reachable leader.
     public boolean hasReachableLeader(int group) {
         return leader(group) != null;
     }
@@ -181,7 +183,7 @@ public final class RemoteSessionManager {
         openChannels.remove(id);
     }
 
-    /// It is closed.
+    /// Unregisters a closed channel.
     void unregister(long id, LeaderChannel channel) {
         unregister(id);
         awaitingLeader.remove(channel);
@@ -191,13 +193,14 @@ public final class RemoteSessionManager {
         }
     }
 
-    /// The line is to open when there is a leader.
+    /// Opens the channel as soon as there is a leader.
     void awaitLeader(LeaderChannel channel) {
         awaitingLeader.putIfAbsent(channel, nowMs());
         requestTick();
     }
 
-    /// Tries again in a moment what was refused as if there were no such queue; false if that is right. The leader may hear of a queue later than this node.
+    /// Schedules a retry of a request that failed with "queue not found", because the leader may
+    /// learn of a queue later than this node. Returns false if the queue really does not exist.
     boolean retryIfQueueExists(long queue, Runnable attempt) {
         if (!cluster.hasQueue(queue)) {
             return false;
@@ -211,18 +214,18 @@ public final class RemoteSessionManager {
         return cluster.revision();
     }
 
-    /// For how long the line has waited for a leader; 0 if it does not.
+    /// Returns how long the channel has been waiting for a leader; 0 if it is not waiting.
     long waitedMs(LeaderChannel channel) {
         Long since = awaitingLeader.get(channel);
         return since == null ? 0 : Math.max(1, nowMs() - since);
     }
 
-    /// Whether somebody waits for the next [#tick].
+    /// Returns whether the next [#tick] has work.
     public boolean hasPendingWork() {
         return !awaitingLeader.isEmpty() || !retries.isEmpty() || !disconnectedNodes.isEmpty();
     }
 
-    /// Called every some milliseconds while [somebody waits][#hasPendingWork].
+    /// Call every few milliseconds while there is [pending work][#hasPendingWork].
     public void tick() {
         disconnectChannels();
         for (int remaining = retries.size(); remaining > 0; remaining--) {
@@ -252,7 +255,7 @@ public final class RemoteSessionManager {
         FrameSplitter.send(id, payload, frame -> link.sendRequest(node, frame));
     }
 
-    /// What a node tells: frames in their order, on one thread.
+    /// Receives a response frame. A node's frames must arrive in order, on one thread.
     public void onFrame(int node, ByteBuffer frame) {
         SessionPayload payload = splitters.computeIfAbsent(node, id -> new FrameSplitter()).reassemble(frame);
         LeaderChannel channel = payload == null ? null : openChannels.get(payload.session());
@@ -261,7 +264,8 @@ public final class RemoteSessionManager {
         }
     }
 
-    /// A node leads a raft group and waits for what this one's clients have in hand: all sessions go there, and then it is told so.
+    /// Called when a new leader waits for the unacked messages of this node's clients. Moves all
+    /// sessions of the group to it, then reports that they are ready.
     void onLeaderElected(int node, int group, int term) {
         announcedLeaders.merge(
                 group,
@@ -274,7 +278,8 @@ public final class RemoteSessionManager {
         AtomicInteger remaining = new AtomicInteger(members.size() + localSessions.size() + 1);
         Runnable ready =
                 () -> {
-                    // Otherwise something that was said may be lost, and the node asks again.
+                    // Do not report ready after a disconnect, which may have lost requests. The
+                    // leader announces itself again.
                     if (remaining.decrementAndGet() == 0 && disconnectCounts.getOrDefault(node, 0) == before) {
                         send(node, NODE_SESSION, SessionRequestCodec.encode(new SessionRequest.AllReady(group, term)));
                     }
@@ -284,7 +289,8 @@ public final class RemoteSessionManager {
         ready.run();
     }
 
-    /// The connection to a node has ended; said before there is another one. Whoever says it may hold a line: lines hear of it with the next tick.
+    /// Called when the connection to a node has closed, before a new one opens. The caller may hold
+    /// a channel's lock, so channels are notified on the next tick.
     public void onDisconnected(int node) {
         splitters.remove(node);
         disconnectCounts.merge(node, 1, Integer::sum);

@@ -14,22 +14,23 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/// [SessionLink] over the calls between nodes.
+/// Implements [SessionLink] with RPC calls between nodes.
 ///
 /// ```
-///  0          1         9        17
-///  +----------+---------+--------+----------------------
-///  | asks (1) | talk    | number | frames with lengths
-///  +----------+---------+--------+----------------------
+///  0                 1              9        17
+///  +-----------------+--------------+--------+------------------------
+///  | isRequester (1) | conversation | number | length-prefixed frames
+///  +-----------------+--------------+--------+------------------------
 /// ```
-/// A *talk* is what a node asks another, and is told, without a gap: `number` counts the calls of each direction. A call that fails, or a number that is missing, ends the
-/// talk for both, and the asking node begins another one.
+/// A *conversation* is a gapless stream of one node's requests and the other's responses. `number`
+/// counts the calls in each direction. A failed call or a missing number closes the conversation on
+/// both nodes, and the requesting node starts a new one.
 public final class RpcSessionLink implements SessionLink {
 
     private static final int HEADER_BYTES = 1 + 2 * Long.BYTES;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /// A node that asks and has not been heard for so long is gone.
+    /// A requesting node counts as down if nothing arrives from it for this long.
     private static final long IDLE_TIMEOUT_MS = 10_000;
 
     private static final ByteBuffer ACK = ByteBuffer.allocate(0);
@@ -40,19 +41,19 @@ public final class RpcSessionLink implements SessionLink {
     private final LongSupplier idGenerator;
     private final LongSupplier nowMs;
 
-    /// Talks in which this node asks, by the node that is asked.
+    /// The conversations in which this node sends requests, by remote node.
     private final Map<Integer, Conversation> outbound = new ConcurrentHashMap<>();
 
-    /// Talks in which this node is asked, by the node that asks.
+    /// The conversations in which this node receives requests, by remote node.
     private final Map<Integer, Conversation> inbound = new ConcurrentHashMap<>();
 
     private @Nullable RemoteSessionManager remoteManager;
     private @Nullable ServedSessionManager servedManager;
 
     /// @param self this node, which is reached without a call
-    /// @param kind of calls that are these sessions' alone
-    /// @param idGenerator gives each talk one that no other has, in whatever process
-    /// @param nowMs monotonic
+    /// @param kind a call kind that only these sessions use
+    /// @param idGenerator supplies conversation ids that are unique across processes
+    /// @param nowMs monotonic time
     public RpcSessionLink(
             int self, PeerCalls calls, CallKind kind, LongSupplier idGenerator, LongSupplier nowMs) {
         this.self = self;
@@ -62,7 +63,8 @@ public final class RpcSessionLink implements SessionLink {
         this.nowMs = nowMs;
     }
 
-    /// Called every second or so: both nodes find out in time that the other is gone.
+    /// Sends heartbeats and closes idle conversations, so that both nodes detect a failure in time.
+    /// Call about once per second.
     public void tick() {
         outbound.values().forEach(conversation -> conversation.batcher.sendHeartbeat());
         long cutoffMs = nowMs.getAsLong() - IDLE_TIMEOUT_MS;
@@ -73,14 +75,14 @@ public final class RpcSessionLink implements SessionLink {
         }
     }
 
-    /// Takes calls from here on.
+    /// Starts accepting calls.
     public void serve(RemoteSessionManager remoteSessions, ServedSessionManager servedSessions) {
         remoteManager = remoteSessions;
         servedManager = servedSessions;
         calls.serve(kind, this::onCall);
     }
 
-    /// The calls of one direction are numbered by [FrameBatcher], those of the other counted here.
+    /// [FrameBatcher] numbers the outgoing calls; this class counts the incoming ones.
     private final class Conversation {
         private final int node;
         private final long conversationId;
@@ -96,7 +98,7 @@ public final class RpcSessionLink implements SessionLink {
             this.batcher = new FrameBatcher(this::call);
         }
 
-        /// Sends one call with all that waits.
+        /// Sends one call with a batch of frames.
         private CompletionStage<ByteBuffer> call(long number, ByteBuffer frames) {
             ByteBuffer request =
                     ByteBuffer.allocate(HEADER_BYTES + frames.remaining())
@@ -122,7 +124,8 @@ public final class RpcSessionLink implements SessionLink {
             return;
         }
         if (conversation.isRequester) {
-            // Before anybody can begin another talk, and again for who went on with this one.
+            // Notify before a new conversation can start, and again below for sessions that used
+            // this one meanwhile.
             Check.present(remoteManager, "sessions").onDisconnected(conversation.node);
         }
         if (!conversations.remove(conversation.node, conversation)) {
@@ -159,7 +162,7 @@ public final class RpcSessionLink implements SessionLink {
         }
     }
 
-    /// The link's event loop.
+    /// Runs on the link's event loop.
     private CompletionStage<ByteBuffer> onCall(int node, ByteBuffer request) {
         boolean isRequester = request.get() == 1;
         long conversationId = request.getLong();
@@ -186,7 +189,8 @@ public final class RpcSessionLink implements SessionLink {
         return CompletableFuture.completedFuture(ACK.duplicate());
     }
 
-    /// The talk in which `node` asks; a new one ends the one before.
+    /// Returns the conversation in which `node` sends requests. A new conversation closes the
+    /// previous one.
     private @Nullable Conversation inboundConversation(int node, long conversationId, long number) {
         Conversation known = inbound.get(node);
         if (number == 0 && (known == null || known.conversationId != conversationId)) {

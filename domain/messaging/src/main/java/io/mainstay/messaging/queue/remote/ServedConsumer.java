@@ -9,7 +9,7 @@ import io.mainstay.messaging.queue.leader.LocalQueueSession;
 
 import org.jspecify.annotations.Nullable;
 
-/// The leader's end of a consumer at another node: what it hears goes there.
+/// The leader's side of a remote consumer. Forwards the consumer's events to its node.
 final class ServedConsumer implements DeliveryListener {
 
     private final ServedSession session;
@@ -34,7 +34,7 @@ final class ServedConsumer implements DeliveryListener {
         return window;
     }
 
-    /// The far node told its client of so much.
+    /// Called when the remote node has forwarded this many bytes to its client.
     void onCredit(long bytes) {
         if (window.addCredit(bytes)) {
             consumer().onWindowOpened();
@@ -59,7 +59,7 @@ final class ServedConsumer implements DeliveryListener {
 
     @Override
     public void onDeliveryBatchEnd() {
-        // What is told in a turn goes together.
+        // The session flushes the responses of an iteration together.
     }
 
     @Override
@@ -68,7 +68,7 @@ final class ServedConsumer implements DeliveryListener {
         session.respond(new SessionResponse.Cancelled(number, reason));
     }
 
-    /// The whole session hears of that.
+    /// The session reports this once for all its consumers.
     @Override
     public void onQueueUnavailable(QueueConsumer source, String reason) {}
 

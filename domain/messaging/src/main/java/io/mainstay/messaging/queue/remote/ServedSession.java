@@ -33,7 +33,8 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/// A session of another node with the queues of one raft group, at the leader. On one executor, which stands for the event loop of the far connection.
+/// The leader's side of a remote session with the queues of one raft group. Confined to one
+/// executor, which acts as the remote connection's event loop.
 final class ServedSession {
 
     private static final int INITIAL_BUFFER_BYTES = 4 << 10;
@@ -46,25 +47,25 @@ final class ServedSession {
     private final Runnable onClosed;
     private final Map<Long, ServedConsumer> consumers = new HashMap<>();
 
-    /// Messages that came before this node knew their queue, and those behind them.
+    /// Proposals that arrived before this node knew their queue, and all later ones.
     private final Queue<SessionRequest.Propose> deferredProposals = new ArrayDeque<>();
 
-    /// Made when it is asked something else than to write to the log.
+    /// Created on the first request that is not a proposal.
     private @Nullable LocalQueueSession session;
 
-    /// The other node has ended it, or it goes on elsewhere.
+    /// Whether the remote node has closed the session or moved it elsewhere.
     private boolean ended;
 
-    /// In whose place this one comes, until all is said that was there before.
+    /// The session that this one replaces, until the remote node has reported its state.
     private @Nullable ServedSession previous;
 
-    /// What is told with this turn.
+    /// The responses that have not been flushed yet.
     private SessionFieldWriter out = new SessionFieldWriter(INITIAL_BUFFER_BYTES);
 
-    /// @param previous a session of the same node that this one follows, or `null`
-    /// @param deferredTasks on the same executor
-    /// @param responseSink gets what is for the other node
-    /// @param onClosed runs when the other node ends the session
+    /// @param previous the same node's session that this one replaces, or `null`
+    /// @param deferredTasks confined to the same executor
+    /// @param responseSink receives the encoded responses for the remote node
+    /// @param onClosed runs when the remote node closes the session
     ServedSession(
             ServedSessionManager.Backend backend,
             int group,
@@ -95,7 +96,7 @@ final class ServedSession {
         return known;
     }
 
-    /// Runs what the leader has for the far connection, and sends it off together.
+    /// Runs a task for the remote connection, then sends its responses as one batch.
     private void executeAndFlush(Runnable work) {
         executor.execute(
                 () -> {
@@ -206,7 +207,7 @@ final class ServedSession {
         flush();
     }
 
-    /// Whatever of the time before nobody asked for goes back.
+    /// Closes the previous session, which requeues the unacked messages that were not claimed.
     private void onReady() {
         ServedSession earlier = previous;
         previous = null;
@@ -224,19 +225,20 @@ final class ServedSession {
         return known != null || previous == null ? known : previous.consumer(number);
     }
 
-    /// The far node cannot be reached: what it has in hand stays there for a while.
+    /// Stops deliveries while the remote node is unreachable. Its unacked messages are kept for a
+    /// while.
     void pause() {
         consumers.values().forEach(consumer -> consumer.window().close());
     }
 
-    /// This node leads the raft group no more.
+    /// Notifies the remote node that this node is not the leader, and ends the session.
     void onNotLeader() {
         respond(new SessionResponse.NotLeader());
         flush();
         abandon();
     }
 
-    /// The far node does not come back.
+    /// Ends the session without notifying the remote node, which will not resume it.
     void abandon() {
         ended = true;
         onReady();
@@ -326,7 +328,8 @@ final class ServedSession {
         consumers.remove(consumer);
     }
 
-    /// A message to a queue that the log does not know yet would be in none.
+    /// Waits until the state machine knows the target queues; otherwise the messages would be
+    /// dropped.
     private void commitWhenKnown(SessionRequest.Commit request) {
         deferredTasks.runOrDefer(
                 () -> {
@@ -345,7 +348,7 @@ final class ServedSession {
             QueueView queue = backend.queue(item.queue());
             ServedConsumer consumer = consumers.get(item.consumer());
             QueueConsumer owner = consumer == null ? null : consumer.consumer();
-            // Of a queue that is gone there is nothing to settle, nor of a consumer that is.
+            // Skip settlements for a queue or consumer that no longer exists.
             if (queue != null && (item.consumer() == 0 || owner != null)) {
                 settles.add(
                         new Transaction.PendingSettlement(queue, owner, item.sequence(), item.settlement()));
@@ -362,7 +365,8 @@ final class ServedSession {
                         result -> executeAndFlush(() -> respond(new SessionResponse.Committed(request.call(), result))));
     }
 
-    /// What goes to a queue that the log does not know would be in no queue. The log takes proposals in their order, so those behind it wait, too.
+    /// Waits until the state machine knows the target queues; otherwise the messages would be
+    /// dropped. Proposals are applied in order, so later ones wait too.
     private void proposeWhenKnown(SessionRequest.Propose request) {
         deferredProposals.add(request);
         if (deferredProposals.size() == 1) {

@@ -17,10 +17,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
-/// What other nodes ask of the queues that this one leads: a [ServedSession] for each of their sessions.
+/// Serves other nodes' requests to the queues that this node leads, with one [ServedSession] per
+/// remote session.
 public final class ServedSessionManager {
 
-    /// What the clients of a node have in hand stays there for so long after the connection to it has ended.
+    /// The time for which a disconnected node's clients keep their unacked messages.
     private static final long RECONNECT_GRACE_MS = 1_000;
 
     private final SessionLink link;
@@ -30,49 +31,50 @@ public final class ServedSessionManager {
     private final RemoteSessionManager remoteSessions;
     private final UnackedRecovery unackedRecovery;
 
-    /// By node; each by the node's own number. On the executor only.
+    /// Sessions by node, then by the id that the node assigned. Executor only.
     private final Map<Integer, Map<Long, ServedSession>> sessions = new HashMap<>();
 
-    /// Sessions whose node cannot be reached. Likewise.
+    /// Sessions whose node is unreachable. Executor only.
     private final List<DisconnectedSession> disconnected = new ArrayList<>();
 
-    /// What sessions were asked too early. Likewise.
+    /// Requests that arrived before their queue was known. Executor only.
     private final DeferredTasks deferredTasks;
 
-    /// Whether there may be something of both.
+    /// Whether there may be disconnected sessions or deferred requests.
     private volatile boolean pendingWork;
 
     private record DisconnectedSession(int node, long id, ServedSession session, long sinceMs) {}
 
-    /// By node: what has come of parcels.
+    /// Reassembles incoming frames, by node.
     private final Map<Integer, FrameSplitter> splitters = new ConcurrentHashMap<>();
 
-    /// What this node has.
+    /// Access to the raft groups and queues on this node.
     public interface Backend {
 
-        /// Whether this node leads the raft group.
+        /// Returns whether this node is the raft group's leader.
         boolean isLeader(int group);
 
-        /// @param executor gets all answers
+        /// @param executor runs all callbacks of the session
         LocalQueueSession openLocalSession(int group, Executor executor);
 
         QueueCommandLog log(int group);
 
-        /// Whether what is proposed now to queues of the group stands behind their beginning in the log.
+        /// Returns whether a proposal made now follows the creation of its target queues in the
+        /// log.
         ///
-        /// @param newestQueue the highest of their ids
-        /// @param revision of a topology that has all of them, or had them
+        /// @param newestQueue the highest id among those queues
+        /// @param revision a topology revision that has, or had, all of them
         boolean knowsQueues(int group, long newestQueue, long revision);
 
-        /// `null` if there is none, or this node has not heard of it yet.
+        /// Returns `null` if the queue does not exist or this node does not know it yet.
         @Nullable QueueView queue(long id);
     }
 
-    /// @param executor runs one task after the other; none blocks
-    /// @param nowMs monotonic
-    /// @param remoteSessions sessions of this node's clients, which follow when another one says
-    ///     that it leads
-    /// @param unackedRecovery of the raft groups that this node leads
+    /// @param executor must run tasks sequentially; no task blocks
+    /// @param nowMs monotonic time
+    /// @param remoteSessions the sessions of this node's clients, which move when another node
+    ///     announces its leadership
+    /// @param unackedRecovery the recovery for the raft groups that this node leads
     public ServedSessionManager(
             SessionLink link,
             Backend backend,
@@ -89,7 +91,7 @@ public final class ServedSessionManager {
         this.unackedRecovery = unackedRecovery;
     }
 
-    /// What a node asks: frames in their order, on one thread.
+    /// Receives a request frame. A node's frames must arrive in order, on one thread.
     public void onFrame(int node, ByteBuffer frame) {
         SessionPayload payload = splitters.computeIfAbsent(node, id -> new FrameSplitter()).reassemble(frame);
         if (payload != null) {
@@ -137,7 +139,7 @@ public final class ServedSessionManager {
         }
     }
 
-    /// The session of that number, which ends with what follows it.
+    /// Removes and returns the session with this id. The session that replaces it closes it.
     private @Nullable ServedSession removeSession(int node, Map<Long, ServedSession> nodeSessions, long id) {
         ServedSession found = nodeSessions.remove(id);
         for (Iterator<DisconnectedSession> iterator = disconnected.iterator(); iterator.hasNext() && found == null; ) {
@@ -150,7 +152,8 @@ public final class ServedSessionManager {
         return found;
     }
 
-    /// This node leads the raft group no more: those who ask for it go elsewhere. Any thread.
+    /// Ends the group's sessions after this node has lost leadership, so that they move to the new
+    /// leader. Any thread.
     public void onLeadershipLost(int group) {
         unackedRecovery.cancel(group);
         executor.execute(
@@ -177,7 +180,8 @@ public final class ServedSessionManager {
         }
     }
 
-    /// The connection to a node has ended: what its clients have in hand comes back, unless the node does so first.
+    /// Called when the connection to a node has closed. Its clients' unacked messages are requeued
+    /// unless it reconnects in time.
     public void onDisconnected(int node) {
         splitters.remove(node);
         executor.execute(
@@ -196,12 +200,12 @@ public final class ServedSessionManager {
                 });
     }
 
-    /// Whether something is to end, or to be tried again.
+    /// Returns whether the next tick has sessions to expire or requests to retry.
     public boolean hasPendingWork() {
         return pendingWork;
     }
 
-    /// Called every some milliseconds.
+    /// Call every few milliseconds.
     public void tick() {
         if (!pendingWork) {
             return;

@@ -13,7 +13,7 @@ import io.mainstay.messaging.message.StoredMessage;
 
 import java.nio.ByteBuffer;
 
-/// Reads what [SessionFieldWriter] wrote. Messages share the buffer's bytes.
+/// Reads the fields that [SessionFieldWriter] wrote. Decoded messages share the buffer's bytes.
 final class SessionFieldReader extends FieldReader {
 
     static final int FIRST = 0;

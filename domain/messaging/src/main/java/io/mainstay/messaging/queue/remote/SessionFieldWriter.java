@@ -10,7 +10,7 @@ import io.mainstay.messaging.message.PublishId;
 
 import java.nio.ByteBuffer;
 
-/// Writes the fields of an [SessionRequest] or a [SessionResponse], for [SessionFieldReader].
+/// Writes the fields of a [SessionRequest] or [SessionResponse], for [SessionFieldReader].
 final class SessionFieldWriter extends FieldWriter {
 
     SessionFieldWriter(int expectedBytes) {

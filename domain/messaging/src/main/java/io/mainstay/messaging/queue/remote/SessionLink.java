@@ -2,14 +2,14 @@ package io.mainstay.messaging.queue.remote;
 
 import java.nio.ByteBuffer;
 
-/// Carries frames of [FrameSplitter#MAX_FRAME_BYTES] at most to other nodes: each once, in order,
-/// until the connection to the node ends. Both ends hear of that, and what was sent meanwhile is
-/// lost. Any thread may send; nothing blocks. A session has its frames in order.
+/// Carries frames of at most [FrameSplitter#MAX_FRAME_BYTES] to other nodes, exactly once and in
+/// order, until the connection closes. Both ends are notified of that, and frames in transit are
+/// lost. Any thread may send; no method blocks. A session's frames stay in order.
 public interface SessionLink {
 
-    /// To [ServedSessionManager#onFrame] of the node.
+    /// Sends a frame to the node's [ServedSessionManager#onFrame].
     void sendRequest(int node, ByteBuffer frame);
 
-    /// To [RemoteSessionManager#onFrame] of the node.
+    /// Sends a frame to the node's [RemoteSessionManager#onFrame].
     void sendResponse(int node, ByteBuffer frame);
 }

@@ -10,49 +10,49 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// What a session asks of the node that leads its raft group. Consumers and calls have numbers of
-/// the session's own; the answer to a call is a [SessionResponse] with its number.
+/// A request from a session to the leader of its raft group. The session numbers its own consumers
+/// and calls. The response to a call is a [SessionResponse] with the call's number.
 sealed interface SessionRequest {
 
-    /// First of all.
+    /// The first request of a session.
     ///
-    /// @param previousSessions the sessions in whose place this one comes, the latest last: all of
-    ///     them, one or none may be known there. What that has in hand stays as it is until
-    ///     [Ready]
+    /// @param previousSessions the sessions that this one replaces, the latest last; the leader may
+    ///     know all, one or none of them. Their unacked messages stay unchanged until [Ready]
     record Open(int group, long[] previousSessions) implements SessionRequest {}
 
-    /// Everything was said that a leader must know of the time before it, or before this session.
+    /// Signals that the session has reported all state from earlier leaders or sessions.
     record Ready() implements SessionRequest {}
 
-    /// @param spec its window stays where it is: deliveries are bounded by [Credit]
-    /// @param resume `null`: it has not been subscribed before
+    /// @param spec sent without its window; [Credit] limits the deliveries instead
+    /// @param resume `null` for a new consumer
     record Consume(long consumer, long queue, ConsumerSpec spec, @Nullable Resume resume)
             implements SessionRequest {}
 
-    /// What a consumer brings that was subscribed before, at whichever leader.
+    /// The state with which a consumer resumes its subscription, from any leader.
     ///
-    /// @param resumePoint as [SessionResponse.Subscribed] told it
-    /// @param cancelled it is cancelled and has something in hand
-    /// @param waitingBytes of deliveries that came and did not go on to the client
-    /// @param unacked ranges: first and last sequence of each
-    /// @param acknowledged what it acknowledged lately: likewise
+    /// @param resumePoint the value from [SessionResponse.Subscribed]
+    /// @param cancelled whether the consumer is cancelled but still has unacked messages
+    /// @param waitingBytes the size of the deliveries received but not yet forwarded to the client
+    /// @param unacked its unacked messages, as pairs of first and last sequence
+    /// @param acknowledged its recent acks, in the same format
     record Resume(
             long resumePoint, boolean cancelled, long waitingBytes, long[] unacked, long[] acknowledged) {}
 
-    /// These were taken from the queue one by one, at whichever leader, and are not settled.
+    /// Restores unacked messages that the client fetched with `basic.get`, from any leader.
     ///
-    /// @param ranges first and last sequence of each
+    /// @param ranges pairs of first and last sequence
     record RestoreUnacked(long queue, long[] ranges) implements SessionRequest {}
 
-    /// @param ranges first and last sequence of each, of deliveries that the consumer has in hand and knows
+    /// @param ranges pairs of first and last sequence of unacked deliveries that the consumer has
+    ///     received
     record Settle(long consumer, Settlement settlement, long[] ranges) implements SessionRequest {}
 
-    /// Deliveries of so many bytes went on to the client: there is room for others.
+    /// Grants credit for more deliveries, after this many bytes were forwarded to the client.
     record Credit(long consumer, long bytes) implements SessionRequest {}
 
     record Cancel(long call, long consumer) implements SessionRequest {}
 
-    /// It is cancelled and has nothing in hand.
+    /// Releases a consumer that is cancelled and has no unacked messages.
     record Forget(long consumer) implements SessionRequest {}
 
     record Get(long call, long queue, boolean autoAck) implements SessionRequest {}
@@ -67,8 +67,9 @@ sealed interface SessionRequest {
 
     record CheckDelete(long call, long queue, boolean ifUnused, boolean ifEmpty) implements SessionRequest {}
 
-    /// @param sender see [io.mainstay.messaging.queue.command.QueueCommand.Numbered]; a session has one commit under way in each raft group
-    /// @param revision of the topology as the node that asks knows it
+    /// @param sender see [io.mainstay.messaging.queue.command.QueueCommand.Numbered]; a session has
+    ///     at most one commit in flight per raft group
+    /// @param revision the topology revision on the requesting node
     record Commit(
             long call,
             long sender,
@@ -79,7 +80,7 @@ sealed interface SessionRequest {
             long revision)
             implements SessionRequest {
 
-        /// The highest id among the queues that get a message.
+        /// Returns the highest id among the target queues.
         long newestQueue() {
             long newest = 0;
             for (Published published : messages) {
@@ -91,19 +92,19 @@ sealed interface SessionRequest {
         }
     }
 
-    /// @param targets queue and lane in turn
+    /// @param targets pairs of queue id and priority
     record Published(OutgoingMessage message, long[] targets) {}
 
-    /// @param consumer 0: taken one by one
+    /// @param consumer 0 for a message fetched with `basic.get`
     record Settled(long queue, long consumer, long sequence, Settlement settlement) {}
 
     record Close(long call) implements SessionRequest {}
 
-    /// Commands for the group's log, as [io.mainstay.kernel.group.Proposal#commands] has them.
+    /// Commands for the group's log, in the format of [io.mainstay.kernel.group.Proposal#commands].
     ///
-    /// @param sender and `number`: see [io.mainstay.messaging.queue.command.QueueCommand.Numbered]
-    /// @param newestQueue the highest id among the queues that they name
-    /// @param revision of the topology as the node that asks knows it
+    /// @param sender with `number`: see [io.mainstay.messaging.queue.command.QueueCommand.Numbered]
+    /// @param newestQueue the highest queue id in the commands
+    /// @param revision the topology revision on the requesting node
     record Propose(
             long call,
             long sender,
@@ -114,11 +115,13 @@ sealed interface SessionRequest {
             ByteBuffer commands)
             implements SessionRequest {}
 
-    // --- of no session: from node to node ---
+    // --- node-level requests, without a session -------------------------------------------------
 
-    /// The node that asks leads the group since that term: it waits for what clients of the other one have in hand.
+    /// Announces that the sender leads the group since this term, and waits for the unacked
+    /// messages of the receiver's clients.
     record LeaderElected(int group, int term) implements SessionRequest {}
 
-    /// All sessions of the node that asks have said [Ready] since it heard that the other one leads the group.
+    /// Signals that all of the sender's sessions have sent [Ready] since it received
+    /// [LeaderElected].
     record AllReady(int group, int term) implements SessionRequest {}
 }

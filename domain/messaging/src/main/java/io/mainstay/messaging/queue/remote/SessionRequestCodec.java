@@ -9,8 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The bytes of an [SessionRequest]: a number for the kind, then the fields in the order of the
-/// record.
+/// Encodes and decodes a [SessionRequest]: a kind number, then the record's fields in order.
 final class SessionRequestCodec {
 
     private static final int OPEN = 1;
@@ -170,7 +169,7 @@ final class SessionRequestCodec {
         for (int left = in.count(1); left > 0; left--) {
             settles.add(new SessionRequest.Settled(in.number(), in.number(), in.number(), decodeSettlement(in)));
         }
-        // Earlier releases do not say it, and are taken at their word.
+        // Earlier releases do not send the revision; 0 skips the check.
         long revision = in.hasMore() ? in.number() : 0;
         return new SessionRequest.Commit(call, sender, number, durability, messages, settles, revision);
     }

@@ -10,40 +10,40 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// What a session hears from the node that leads its raft group: see [SessionRequest].
+/// A response or event from a raft group's leader to a session. See [SessionRequest].
 sealed interface SessionResponse {
 
-    /// @param resumePoint of a reader of a stream the offset that it begins with, of other
-    ///     consumers when they came: a later leader is told it
+    /// @param resumePoint a stream consumer's start offset, or another consumer's place in the
+    ///     subscription order; sent to the next leader after a failover
     record Subscribed(long consumer, long resumePoint) implements SessionResponse {}
 
     record NotSubscribed(long consumer, Reason reason, String message) implements SessionResponse {}
 
     record Delivered(long consumer, Delivery delivery) implements SessionResponse {}
 
-    /// The subscription ended without being asked to.
+    /// The leader has cancelled the subscription without a request.
     record Cancelled(long consumer, String reason) implements SessionResponse {}
 
     record TimedOut(long consumer, long sequence, long timeoutMs) implements SessionResponse {}
 
-    /// This node does not lead the raft group, or does so no more: the session is over.
+    /// The sender is not, or no longer, the raft group's leader. The session has ended.
     record NotLeader() implements SessionResponse {}
 
-    /// What became of an [SessionRequest.Propose].
+    /// The outcome of a [SessionRequest.Propose].
     record Proposed(long call, ProposalOutcome outcome) implements SessionResponse {}
 
-    /// The answer to a call.
+    /// The response to a call.
     sealed interface CallResponse extends SessionResponse {
         long call();
     }
 
-    /// It is done, and there is nothing to say.
+    /// The call succeeded and has no result.
     record Done(long call) implements CallResponse {}
 
-    /// @param message empty: there is no such queue
+    /// @param message empty if the queue does not exist
     record Rejected(long call, Reason reason, String message) implements CallResponse {}
 
-    /// @param delivery `null`: there was none
+    /// @param delivery `null` if the queue was empty
     record Got(long call, @Nullable Delivery delivery, long readyLeft) implements CallResponse {}
 
     record Counted(long call, long messages) implements CallResponse {}

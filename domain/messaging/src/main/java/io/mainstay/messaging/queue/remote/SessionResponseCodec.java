@@ -11,8 +11,8 @@ import io.mainstay.messaging.queue.state.PublishReply;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The bytes of a [SessionResponse]: a number for the kind, then the fields in the order of the
-/// record. Several stand behind each other.
+/// Encodes and decodes a [SessionResponse]: a kind number, then the record's fields in order. One
+/// payload may hold several responses.
 final class SessionResponseCodec {
 
     private static final int SUBSCRIBED = 1;

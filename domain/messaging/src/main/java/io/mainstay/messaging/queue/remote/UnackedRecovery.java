@@ -12,16 +12,17 @@ import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// Where this node begins to lead a raft group: asks the others what their clients have in hand, and says when all have told. Thread-safe.
+/// Recovers unacked messages after this node becomes a raft group's leader. Requests them from the
+/// other nodes, and runs a callback once all have reported. Thread-safe.
 public final class UnackedRecovery {
 
-    /// A node that can be reached is waited for so long.
+    /// The time to wait for a reachable node.
     private static final long TIMEOUT_MS = 600;
 
-    /// One that cannot be reached, so long.
+    /// The time to wait for an unreachable node.
     private static final long UNREACHABLE_TIMEOUT_MS = 100;
 
-    /// Where this node has just started the others may still be on their way to it.
+    /// Longer timeouts just after this node has started, when the others may still be connecting.
     private static final long STARTUP_TIMEOUT_MS = 5_000;
 
     private static final long UNREACHABLE_STARTUP_TIMEOUT_MS = 1_000;
@@ -51,10 +52,9 @@ public final class UnackedRecovery {
         }
     }
 
-    /// @param nodes all whose clients may use queues of this node's raft groups through a
-    ///     [SessionLink]
-    /// @param isReachable whether a node can be reached
-    /// @param nowMs monotonic
+    /// @param nodes all nodes whose clients may use this node's queues through a [SessionLink]
+    /// @param isReachable whether a node is reachable
+    /// @param nowMs monotonic time
     public UnackedRecovery(
             SessionLink link,
             Supplier<Set<Integer>> nodes,
@@ -67,7 +67,7 @@ public final class UnackedRecovery {
         this.startedMs = nowMs.getAsLong();
     }
 
-    /// This node leads the group since that term.
+    /// Starts the recovery for a group that this node leads since `term`.
     ///
     /// @param callback see
     ///     [io.mainstay.messaging.queue.leader.DispatcherContext#awaitUnackedRecovery]
@@ -90,7 +90,7 @@ public final class UnackedRecovery {
                 frame -> link.sendRequest(node, frame));
     }
 
-    /// All sessions of the node have told what they have.
+    /// Called when all sessions of a node have reported their unacked messages.
     void onNodeReady(int node, int group, int term) {
         Recovery completed;
         synchronized (this) {
@@ -110,17 +110,17 @@ public final class UnackedRecovery {
         return recovery.pendingNodes.isEmpty() && recoveries.remove(group, recovery) ? recovery : null;
     }
 
-    /// This node leads the group no more.
+    /// Cancels the recovery after this node has lost leadership.
     synchronized void cancel(int group) {
         recoveries.remove(group);
     }
 
-    /// Whether this node waits for others.
+    /// Returns whether any recovery is waiting for other nodes.
     public synchronized boolean isInProgress() {
         return !recoveries.isEmpty();
     }
 
-    /// Called every some milliseconds.
+    /// Call every few milliseconds.
     public void tick() {
         Map<Integer, Recovery> inProgress;
         synchronized (this) {

@@ -16,27 +16,28 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/// A transaction: one step for each raft group that it touches.
+/// Commits a transaction with one step per raft group that it touches.
 ///
-/// If a node fails in between, some steps are done and others are not. So nothing is settled before the messages of all other groups are stored: what was taken comes
-/// again then, and what was made of it may be there twice, but is never missing.
+/// If a node fails in between, only some steps are applied. Settlements therefore wait until the
+/// messages of all other groups are stored. After a failure the consumed messages are redelivered,
+/// so messages derived from them may be duplicated but are never lost.
 final class MultiGroupCommit {
 
     private final IntFunction<LeaderSession> leaders;
     private final Consumer<Runnable> eventLoop;
     private final Consumer<Boolean> done;
 
-    /// By raft group.
+    /// The steps by raft group.
     private final Map<Integer, Step> steps = new TreeMap<>();
 
-    /// A step is not done, or a full queue did not take a message.
+    /// Set if a step failed or a full queue rejected a message.
     private final AtomicBoolean failed = new AtomicBoolean();
 
     private static final class Step {
         final List<TargetedMessage> messages;
         final List<Transaction.PendingSettlement> settles;
 
-        /// That of the part that asks for most.
+        /// The highest durability that any part of the step needs.
         Durability durability;
 
         Step() {
@@ -50,10 +51,10 @@ final class MultiGroupCommit {
         }
     }
 
-    /// @param leaders the session's, by raft group
-    /// @param eventLoop the session's event loop; one that has ended does nothing more, and what
-    ///     was taken comes back
-    /// @param done told there whether all of it is done
+    /// @param leaders supplies the session's [LeaderSession] for a raft group
+    /// @param eventLoop the session's event loop; if it has shut down, the commit stops and the
+    ///     consumed messages are requeued
+    /// @param done runs on the event loop, with whether everything was applied
     MultiGroupCommit(
             IntFunction<LeaderSession> leaders,
             Transaction transaction,
@@ -106,7 +107,7 @@ final class MultiGroupCommit {
                 });
         Map<Integer, Step> storing = new TreeMap<>(steps);
         if (settling.size() == 1) {
-            // Its messages are stored with what is settled there, in one piece.
+            // The only settling group commits its messages and settlements atomically.
             storing.keySet().removeAll(settling.keySet());
         } else {
             settling.replaceAll((group, step) -> new Step(List.of(), step.settles, step.durability));
@@ -124,8 +125,8 @@ final class MultiGroupCommit {
                 });
     }
 
-    /// @param callback told on the session's event loop whether all is done but for what full
-    ///     queues did not take
+    /// @param callback runs on the session's event loop, with whether all steps were applied,
+    ///     ignoring rejections by full queues
     private void run(Map<Integer, Step> groupSteps, Consumer<Boolean> callback) {
         if (groupSteps.isEmpty()) {
             callback.accept(true);

@@ -3,7 +3,8 @@ package io.mainstay.messaging.queue.session;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 
-/// A message that went to several raft groups: its publisher is told once, when all have answered, the worst of it. One thread only.
+/// Combines the outcomes of a message that was published to several raft groups. Notifies the
+/// publisher once, with the worst outcome, after all groups have responded. Not thread-safe.
 public final class PublishOutcomeAggregator implements PublishListener {
 
     private final PublishListener listener;

@@ -9,25 +9,24 @@ import io.mainstay.messaging.queue.leader.LeaderSession;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/// The ways into the raft groups that hold queues.
+/// Gives a session access to the raft groups that host queues.
 public interface QueueGroupAccess {
 
-    /// The way of messages into the log.
+    /// Returns the ingress for publishing to a group.
     ///
-    /// @param group id of a raft group that holds queues, as a queue's view says it
+    /// @param group the id of a raft group that hosts queues, from a queue's view
     QueueIngress ingress(int group);
 
-    /// The way of everything else to who leads the group, for one connection.
+    /// Opens one connection's session with the group's leader, for everything except publishes.
     ///
     /// @param executor the connection's event loop
     LeaderSession openLeaderSession(int group, Executor executor);
 
-    /// Queues whose publishers are held back.
+    /// Returns the queues whose publishers are throttled.
     ThrottledQueues throttledQueues();
 
-    /// Monotonic time.
     long monotonicMs();
 
-    /// Deletes a queue from the topology; `done` is told whether it is gone.
+    /// Deletes a queue from the topology, and passes the outcome to `done`.
     void deleteQueue(QueueView queue, Consumer<TopologyOutcome> done);
 }

@@ -25,20 +25,21 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
-/// [QueueSession] at the connection: publishes go to the [QueueIngress] of their raft groups,
-/// everything else to a [LeaderSession] for each. Event loop only.
+/// A connection's [QueueSession]. Routes publishes to the [QueueIngress] of their raft groups, and
+/// all other calls to one [LeaderSession] per group. Event loop only.
 public final class RoutingQueueSession implements QueueSession, PublishSink {
 
-    /// What a message takes beside its body and its properties, for the connection's limit.
+    /// The overhead per message besides its body and properties, counted against the connection's
+    /// limit.
     private static final int OVERHEAD_BYTES = 256;
 
     private final QueueGroupAccess groups;
     private final Executor executor;
 
-    /// By raft group; made when the group is used first.
+    /// Created when a raft group is first used.
     private final Int2ObjectHashMap<GroupRoute> routesByGroup = new Int2ObjectHashMap<>();
 
-    /// The same in the order in which they were made.
+    /// The same routes, in creation order.
     private final List<GroupRoute> routes = new ArrayList<>();
 
     private final PublisherThrottle throttle;
@@ -52,7 +53,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         this.throttle = new PublisherThrottle(groups.throttledQueues());
     }
 
-    /// The ways to one raft group.
+    /// The ingress and the leader session of one raft group.
     private static final class GroupRoute {
         final QueueIngress ingress;
         final LeaderSession leader;
@@ -234,7 +235,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         new MultiGroupCommit(group -> route(group).leader, transaction, this::execute, done).start();
     }
 
-    /// Asks when what was published before is in its queues, whoever published it.
+    /// Sends the request once all earlier publishes, from any connection, are in their queues.
     private void afterPublishes(QueueView queue, Consumer<LeaderSession> request) {
         GroupRoute route = route(queue.group());
         if (!route.ingress.awaitPendingPublishes(() -> request.accept(route.leader))) {
@@ -246,7 +247,7 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         try {
             executor.execute(event);
         } catch (RejectedExecutionException e) {
-            // The event loop has ended, and its connections with it.
+            // The event loop has shut down and closed its connections.
         }
     }
 

@@ -1,5 +1,5 @@
-/// The connection's half of queues: finds for each call the raft group that it is meant for. Event
-/// loop only. Start at [RoutingQueueSession].
+/// The connection's side of queues: routes each call to the raft group of its queue. Event loop
+/// only. Start at [RoutingQueueSession].
 @NullMarked
 package io.mainstay.messaging.queue.session;
 

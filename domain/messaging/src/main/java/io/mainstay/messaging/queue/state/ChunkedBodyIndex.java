@@ -10,20 +10,22 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.TreeMap;
 
-/// Where the pieces of bodies lie that are larger than a command: of messages that queues hold, and of those that are still coming.
+/// Tracks the chunk locations of bodies that are too large for one command, both for enqueued
+/// messages and for uploads in progress.
 final class ChunkedBodyIndex {
 
-    /// A message whose end did not come for so long is not coming any more.
+    /// An upload that is idle for this long is abandoned.
     private static final long UPLOAD_TIMEOUT_MS = 600_000;
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /// By address of the message: address and bytes of each piece in turn.
+    /// The chunks of each message, by message address, as pairs of address and size.
     private final TreeMap<Long, ChunkedBody> messages = new TreeMap<>();
 
     private final TreeMap<Key, Upload> uploads = new TreeMap<>();
 
-    /// The time of no upload is lower. Derived: it spares a look at all of them for each command.
+    /// A lower bound of the uploads' times. Derived state that avoids scanning all uploads on each
+    /// command.
     private long earliestMs = NEVER;
 
     private record Key(long process, long upload) implements Comparable<Key> {
@@ -36,7 +38,7 @@ final class ChunkedBodyIndex {
 
     private record Upload(long timeMs, long[] chunks) {}
 
-    /// @param references entries of queues that point at it
+    /// @param references the number of queue entries that refer to the body
     private record ChunkedBody(int references, long[] chunks) {}
 
     void addChunk(long timeMs, long process, long upload, long address, int bytes) {
@@ -52,7 +54,7 @@ final class ChunkedBodyIndex {
         earliestMs = Math.min(earliestMs, timeMs);
     }
 
-    /// Drops the pieces of messages that do not come to their end any more. Cheap as long as there are none.
+    /// Drops the chunks of abandoned uploads. Cheap while there are none.
     void expire(long timeMs) {
         if (earliestMs < timeMs - UPLOAD_TIMEOUT_MS) {
             uploads.values().removeIf(old -> old.timeMs < timeMs - UPLOAD_TIMEOUT_MS);
@@ -67,18 +69,19 @@ final class ChunkedBodyIndex {
         }
     }
 
-    /// From when on a command drops something, if nothing else happens: not later than that; [Long#MAX_VALUE] if there is nothing to drop.
+    /// Returns a time no later than the next upload's expiry; [Long#MAX_VALUE] if there are no
+    /// uploads.
     long expiresMs() {
         return uploads.isEmpty() ? NEVER : earliestMs + UPLOAD_TIMEOUT_MS + 1;
     }
 
-    /// Whether all pieces of a message are here.
+    /// Returns whether all chunks of a message have arrived.
     boolean isComplete(long process, long upload, int chunks) {
         Upload found = uploads.get(new Key(process, upload));
         return found != null && found.chunks.length == 2 * chunks;
     }
 
-    /// The pieces of a message that is complete now; `null` if some are missing.
+    /// Removes an upload and returns its chunks; `null` if some are missing.
     long @Nullable [] complete(long process, long upload, int chunks) {
         Upload found = uploads.remove(new Key(process, upload));
         return found == null || found.chunks.length != 2 * chunks ? null : found.chunks;
@@ -88,7 +91,7 @@ final class ChunkedBodyIndex {
         messages.put(address, new ChunkedBody(references, chunkLocations));
     }
 
-    /// A queue is done with the message.
+    /// Releases one queue's reference to the message.
     void release(long address) {
         messages.computeIfPresent(
                 address,
@@ -103,7 +106,7 @@ final class ChunkedBodyIndex {
         return body == null ? null : body.chunks;
     }
 
-    /// The lowest address of a piece.
+    /// Returns the lowest address of any chunk.
     long lowestAddress() {
         long lowest = Long.MAX_VALUE;
         for (ChunkedBody body : messages.values()) {
@@ -115,7 +118,7 @@ final class ChunkedBodyIndex {
         return lowest;
     }
 
-    /// Names the pieces that begin at or above `from` and below `to`.
+    /// Reports the chunks whose address is at least `from` and below `to`.
     void forEachPayload(long from, long to, PayloadSink sink) {
         messages.values().forEach(body -> chunks(body.chunks, from, to, sink));
         uploads.values().forEach(upload -> chunks(upload.chunks, from, to, sink));
@@ -145,7 +148,7 @@ final class ChunkedBodyIndex {
         earliestMs = NEVER;
     }
 
-    /// Both lists with their lengths in front, all numbers longs.
+    /// Writes both lists, each prefixed with its length. All numbers are longs.
     void write(SnapshotSink sink) {
         ByteBuffer out = ByteBuffer.allocate(snapshotBytes());
         out.putLong(messages.size());

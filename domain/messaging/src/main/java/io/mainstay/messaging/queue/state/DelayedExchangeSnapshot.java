@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 
-/// The bytes of what waits at delayed exchanges, in order of id, behind everything else of the snapshot.
+/// The snapshot format of delayed exchanges, ordered by id. It follows the queues and chunked
+/// bodies in a [QueueSnapshot].
 ///
 /// ```
 /// count | for each: id, messages, bytes, stored bytes, messages with a large body, their timers
@@ -30,7 +31,6 @@ final class DelayedExchangeSnapshot {
         }
     }
 
-    /// Of a snapshot that was written before there were delayed exchanges, nothing.
     static void read(
             ByteBuffer in,
             TreeMap<Long, DelayedExchangeState> delays,

@@ -8,8 +8,8 @@ import io.mainstay.kernel.timer.Timers;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
-/// What waits at one delayed exchange, in the order of its time: a timer for each message. Written by [QueueMachine]; the dispatcher reads it on the same
-/// thread.
+/// The messages waiting in one delayed exchange, ordered by due time, with one timer each. Written
+/// by [QueueMachine]; the dispatcher reads it on the same thread.
 public final class DelayedExchangeState {
 
     final long id;
@@ -18,13 +18,13 @@ public final class DelayedExchangeState {
     private long messages;
     private long bytes;
 
-    /// As [QueueState#duplicates].
+    /// See [QueueState#duplicates].
     long duplicates;
 
-    /// Bytes that messages have in the group's bodies, without the pieces of large ones.
+    /// The bytes that the messages take in the group's payload store, excluding chunks.
     private long storedBytes;
 
-    /// Messages with a large body.
+    /// The number of messages with a chunked body.
     private long largeMessages;
 
     DelayedExchangeState(long id, Timers timers, ChunkedBodyIndex chunkedBodies) {
@@ -41,17 +41,17 @@ public final class DelayedExchangeState {
         return id;
     }
 
-    /// Messages that wait.
+    /// Returns the number of waiting messages.
     public long messages() {
         return messages;
     }
 
-    /// Body bytes of what waits.
+    /// Returns the body bytes of the waiting messages.
     public long bytes() {
         return bytes;
     }
 
-    /// As [QueueState#duplicates()].
+    /// See [QueueState#duplicates()].
     public long duplicates() {
         return duplicates;
     }
@@ -68,7 +68,7 @@ public final class DelayedExchangeState {
         largeMessages += message.isChunked() ? sign : 0;
     }
 
-    /// The message is done with. False if it is not here.
+    /// Removes a message. Returns false if it is not present.
     boolean settle(long dueMs, long address) {
         Timer found = timers.remove(dueMs, address);
         if (found == null) {
@@ -82,27 +82,28 @@ public final class DelayedExchangeState {
         return true;
     }
 
-    /// Shows what waits, in order, until `visitor` has enough. Nothing may change meanwhile.
+    /// Visits the waiting messages in order until `visitor` returns false. The state must not
+    /// change meanwhile.
     public void forEach(Predicate<DelayedMessage> visitor) {
         timers.forEach(timer -> visitor.test(DelayedMessage.of(timer)));
     }
 
-    /// The lowest address of what waits.
+    /// Returns the lowest address of a waiting message.
     long lowestAddress() {
         return timers.lowestKey();
     }
 
-    /// Names the bodies of what waits.
+    /// Reports the payloads of the waiting messages to `sink`.
     void forEachPayload(long from, long to, PayloadSink sink) {
         timers.forEachInKeyRange(from, to, timer -> sink.accept(timer.key(), DelayedMessage.of(timer).bytes()));
     }
 
-    /// Bytes that messages have in the group's bodies, without the pieces of large ones.
+    /// Returns the bytes that the messages take in the group's payload store, excluding chunks.
     long storedBytes() {
         return storedBytes;
     }
 
-    /// The exchange is gone with everything that waits at it.
+    /// Releases all waiting messages of a deleted exchange.
     void drop() {
         if (largeMessages > 0) {
             forEach(
@@ -120,7 +121,7 @@ public final class DelayedExchangeState {
         timers.forEachHandle(each);
     }
 
-    /// After a restore: what the timers stand for.
+    /// Sets the totals of the restored timers.
     void restoreCounts(long messages, long bytes, long storedBytes, long largeMessages) {
         this.messages = messages;
         this.bytes = bytes;

@@ -2,17 +2,16 @@ package io.mainstay.messaging.queue.state;
 
 import io.mainstay.kernel.timer.Timer;
 
-/// A message that waits for its time. Ordered by time, then as they came.
+/// A message waiting in a delayed exchange. Ordered by due time, then by arrival.
 ///
-/// @param dueMs Unix time when it is to be routed
-/// @param address and
-/// @param bytes and
-/// @param bodyBytes as of an [QueueEntry]; no other message that waits at the same exchange has
-///     this address
+/// @param dueMs the Unix time at which it is routed
+/// @param address as in [QueueEntry]; unique among the messages of one exchange
+/// @param bytes as in [QueueEntry]
+/// @param bodyBytes as in [QueueEntry]
 public record DelayedMessage(long dueMs, long address, int bytes, int bodyBytes)
         implements Comparable<DelayedMessage> {
 
-    /// Where its bytes are.
+    /// Returns an entry that locates the message's bytes.
     public QueueEntry entry() {
         return new QueueEntry(address, bytes, bodyBytes, 0, dueMs);
     }
@@ -21,7 +20,7 @@ public record DelayedMessage(long dueMs, long address, int bytes, int bodyBytes)
         return bodyBytes > bytes;
     }
 
-    /// Its sizes are the timer's value: `bytes` in the high half, `bodyBytes` in the low one.
+    /// The timer's value holds the sizes: `bytes` in the high half, `bodyBytes` in the low half.
     Timer timer() {
         return new Timer(dueMs, address, (long) bytes << 32 | bodyBytes);
     }

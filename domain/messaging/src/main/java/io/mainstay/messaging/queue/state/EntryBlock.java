@@ -4,8 +4,9 @@ import io.mainstay.kernel.blocks.BlockStore;
 
 import org.jspecify.annotations.Nullable;
 
-/// Entries of a lane that follow each other, up to one block of them, to be read on any thread but on one at a time: those that are there when it is made
-/// never change. What was read from the disk is kept.
+/// Up to one block of consecutive entries of a priority level. Readable from any thread, but only
+/// one at a time: the entries that exist at its creation never change. Caches the block once it is
+/// read from disk.
 public final class EntryBlock {
 
     private final BlockStore store;
@@ -22,16 +23,16 @@ public final class EntryBlock {
         this.end = end;
     }
 
-    /// The number behind the last entry.
+    /// Returns the number after the last entry.
     public long end() {
         return end;
     }
 
-    /// The entries from a number on; may read from the disk.
+    /// Returns entries starting at a number. May read from disk.
     ///
-    /// @param from a number of this block
-    /// @param count so many, at most up to [#end]
-    /// @throws RuntimeException if the block cannot be read, as it is damaged or its messages have gone meanwhile
+    /// @param from a number within this block
+    /// @param count the maximum number of entries; reading stops at [#end]
+    /// @throws RuntimeException if the block is corrupt, or its messages were removed meanwhile
     public QueueEntry[] read(long from, int count) {
         long[] block = longs;
         if (block == null) {

@@ -12,23 +12,25 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/// The entries of one lane by number, from the oldest that is kept to the newest: blocks of up to
-/// [#BLOCK_ENTRIES] entries with four longs each.
+/// The entries of one priority level by number, from the oldest retained to the newest. They are
+/// stored in blocks of up to [#BLOCK_ENTRIES] entries with four longs each.
 ///
 /// ```
 /// address | bytes (high half), bodyBytes (low half) | timeMs | expiresMs
 /// ```
-/// A few full blocks and the one that grows are in the heap; a backlog's others are given to the
-/// [BlockStore] when they are full, and come back a few at a time when somebody asks. So a queue
-/// takes the same heap whether a thousand messages wait or ten million. Where queues are so many
-/// that this is too much ([QueueMemory]), blocks are shorter and only what came last stays; where
-/// blocks begin and end is each member's own.
+/// The heap holds a few full blocks and the active one. The other blocks of a backlog spill to the
+/// [BlockStore] when they are full, and are loaded a few at a time on demand. A queue therefore
+/// uses the same heap for a thousand messages as for ten million.
+///
+/// If many queues exceed the [QueueMemory] budget, blocks are shorter and only the newest stay in
+/// the heap. Block boundaries may differ between replicas.
 final class EntryIndex {
 
-    /// Entries in a block, at most: 32 KiB.
+    /// The maximum number of entries in a block: 32 KiB.
     static final int BLOCK_ENTRIES = 1024;
 
-    /// Entries in a block when memory is short, and when it is scarce. Each is a size that a growing block has on its way.
+    /// The entries per block under high and critical memory pressure. Each is a capacity that a
+    /// growing block passes through.
     private static final int HIGH_PRESSURE_BLOCK_ENTRIES = 256;
 
     static final int CRITICAL_PRESSURE_BLOCK_ENTRIES = 64;
@@ -36,16 +38,18 @@ final class EntryIndex {
     static final int LONGS_PER_ENTRY = 4;
     private static final int INITIAL_ENTRIES = 16;
 
-    /// Full blocks that stay in the heap: a queue whose consumers keep up never writes one.
+    /// The number of full blocks that stay in the heap. A queue whose consumers keep up never
+    /// spills one.
     private static final int HEAP_BLOCKS = 2;
 
-    /// As above when memory is short.
+    /// The same limit under memory pressure.
     private static final int HEAP_BLOCKS_UNDER_PRESSURE = 1;
 
-    /// Blocks that came back from the store and are kept beside them, one less with each level of [QueueMemory].
+    /// The number of blocks cached after loading from the store. One less for each step of
+    /// [QueueMemory] pressure.
     private static final int MAX_LOADED_BLOCKS = 3;
 
-    /// What a block takes of the heap beside its entries.
+    /// The heap overhead per block.
     private static final int SLOT_BYTES = 128;
 
     private final BlockStore store;
@@ -53,25 +57,25 @@ final class EntryIndex {
     private final List<Slot> slots = new ArrayList<>();
     private final ArrayDeque<Slot> loaded = new ArrayDeque<>();
 
-    /// Blocks that are in the heap only.
+    /// The number of blocks that are only in the heap.
     private int unstored;
 
-    /// The number behind the last entry.
+    /// The number after the last entry.
     private long end;
 
-    /// The highest address of an entry that was added.
+    /// The highest address of any entry added.
     private long highest = -1;
 
-    /// Blocks with an entry that has a lower address than one before it: the message of a transaction that came in parts. Without them addresses rise from entry
-    /// to entry.
+    /// The number of blocks with an entry whose address is lower than an earlier entry's, as
+    /// happens for a multi-entry transaction. If 0, addresses increase from entry to entry.
     private int unordered;
 
-    /// A block, in the heap or the store or both. It ends where the next one begins.
+    /// A block in the heap, in the store, or both. It ends where the next one begins.
     static final class Slot {
         final long from;
         long @Nullable [] longs;
 
-        /// 0: not in the store. Nothing is added to a block that is.
+        /// 0 if the block is not in the store. A stored block is never appended to.
         long handle;
 
         final Summary summary = new Summary();
@@ -81,16 +85,17 @@ final class EntryIndex {
         }
     }
 
-    /// What is known of a block without asking for it: when its last message came, the bytes of its bodies, those that its messages have in
-    /// the group's bodies, how many of them are large. Of entries that
-    /// were added or taken over.
+    /// Block metadata that is available without loading the block: the time of its last message,
+    /// its body bytes, its bytes in the payload store, and its number of chunked messages. Covers
+    /// added and restored entries.
     static final class Summary {
         long lastMs;
         long bytes;
         long storedBytes;
         long chunked;
 
-        /// Addresses; without any entry, or if they are not known, `lowest` is above `highest`.
+        /// The address range. If the block is empty or the range is unknown, `lowest` is above
+        /// `highest`.
         long lowest = Long.MAX_VALUE;
 
         long highest = -1;
@@ -108,9 +113,9 @@ final class EntryIndex {
         this.memory = memory;
     }
 
-    /// Puts the entry behind all others.
+    /// Appends an entry.
     ///
-    /// @param number the one behind the last entry; any if there is none
+    /// @param number the number after the last entry; any number if the index is empty
     void add(long number, QueueEntry entry) {
         if (isFull(number) && ensureCapacity(number, blockSize())) {
             spill();
@@ -118,7 +123,7 @@ final class EntryIndex {
         put(number, entry);
     }
 
-    /// As [#add] while a snapshot is read: nothing goes to the store.
+    /// Like [#add], but never spills. Used while restoring a snapshot.
     void restore(long number, QueueEntry entry) {
         if (isFull(number)) {
             ensureCapacity(number, BLOCK_ENTRIES);
@@ -143,9 +148,9 @@ final class EntryIndex {
         };
     }
 
-    /// Makes room for the entry: in the last block, or a new one.
+    /// Makes space for the entry, in the last block or in a new one.
     ///
-    /// @return whether the last block has all that it will have
+    /// @return whether a new block was started, so that the previous one is complete
     private boolean ensureCapacity(long number, int size) {
         boolean isNew =
                 slots.isEmpty()
@@ -158,7 +163,7 @@ final class EntryIndex {
         }
         Slot last = slots.getLast();
         int count = (int) (number - last.from);
-        // A queue with a few messages takes little.
+        // Start small, so that a queue with few messages uses little heap.
         int capacity = Math.min(BLOCK_ENTRIES, Math.max(INITIAL_ENTRIES, count * LONGS_PER_ENTRY));
         long[] before = last.longs;
         last.longs =
@@ -197,22 +202,22 @@ final class EntryIndex {
         summary.highest = Math.max(summary.highest, address);
     }
 
-    /// Whether addresses rise from entry to entry.
+    /// Returns whether addresses increase from entry to entry.
     boolean isOrdered() {
         return unordered == 0;
     }
 
-    /// The lowest address of the block of a number. Entries that are settled count, too.
+    /// Returns the lowest address in the block that contains `number`, including settled entries.
     long blockLowest(long number) {
         return summaryWithAddresses(number).lowest;
     }
 
-    /// The highest one, likewise.
+    /// Returns the highest address in the block that contains `number`, including settled entries.
     long blockHighest(long number) {
         return summaryWithAddresses(number).highest;
     }
 
-    /// Snapshots once did not have the addresses of a block: then it is asked for them, once.
+    /// Older snapshots lack a block's address range. The block is then loaded once to compute it.
     private Summary summaryWithAddresses(long number) {
         Slot slot = slot(number);
         if (!slot.summary.isKnown()) {
@@ -224,12 +229,14 @@ final class EntryIndex {
         return slot.summary;
     }
 
-    // --- between heap and store ----------------------------------------------------------------
+    // --- spilling and loading -------------------------------------------------------------------
 
-    /// Gives blocks to the store that are too many for the heap, the latest first: who reads comes from the front. Never the one that grows.
+    /// Spills surplus blocks to the store, the newest first, because consumers read from the front.
+    /// Never spills the active block.
     private void spill() {
         int heapBlocks = memory.pressure() == Pressure.NORMAL ? HEAP_BLOCKS : HEAP_BLOCKS_UNDER_PRESSURE;
-        // When memory is short, the latest stays: who keeps up needs it next.
+        // Under memory pressure, keep the newest full block: a consumer that keeps up needs it
+        // next.
         int first = slots.size() - 2 - (memory.pressure() == Pressure.NORMAL ? 0 : HEAP_BLOCKS_UNDER_PRESSURE);
         for (int i = first; i >= 0 && unstored - 1 > heapBlocks; i--) {
             if (!spill(slots.get(i))) {
@@ -238,7 +245,7 @@ final class EntryIndex {
         }
     }
 
-    /// @return false if the store cannot take it now
+    /// @return false if the store cannot accept the block now
     private boolean spill(Slot slot) {
         long[] longs = slot.longs;
         if (slot.handle == 0 && longs != null) {
@@ -258,9 +265,9 @@ final class EntryIndex {
         slot.longs = null;
     }
 
-    /// Memory is short: what a queue kept when there was enough of it goes.
+    /// Under memory pressure, evicts the blocks that were kept while memory was plentiful.
     ///
-    /// @param live messages that are not settled: where they are few, consumers keep up
+    /// @param live the number of unsettled messages; if it is low, the consumers keep up
     void shrink(long live) {
         Pressure pressure = memory.pressure();
         if (pressure == Pressure.NORMAL || slots.isEmpty()) {
@@ -355,12 +362,13 @@ final class EntryIndex {
 
     // --- blocks --------------------------------------------------------------------------------
 
-    /// The first number of the block of a number. Entries before it may be settled.
+    /// Returns the first number of the block that contains `number`. Entries before `number` may be
+    /// settled.
     long blockStart(long number) {
         return slot(number).from;
     }
 
-    /// The number behind the last entry of the block of a number.
+    /// Returns the number after the last entry of the block that contains `number`.
     long blockEnd(long number) {
         int index = indexOf(number);
         return index + 1 == slots.size() ? end : slots.get(index + 1).from;
@@ -370,12 +378,12 @@ final class EntryIndex {
         return slot == slots.getLast() ? end : blockEnd(slot.from);
     }
 
-    /// Body bytes of all entries of a block.
+    /// Returns the body bytes of all entries of a block.
     long blockBytes(long number) {
         return slot(number).summary.bytes;
     }
 
-    /// As above, with what their messages have in the group's bodies beside them.
+    /// Returns the bytes that a block's messages take in the group's payload store.
     long blockStoredBytes(long number) {
         return slot(number).summary.storedBytes;
     }
@@ -384,7 +392,8 @@ final class EntryIndex {
         return slot(number).summary.chunked > 0;
     }
 
-    /// Where the first block from `floor` on begins whose last entry is of `timeMs` or later; `tail` if there is none. Times never fall.
+    /// Returns the start of the first block from `floor` on whose last entry is from `timeMs` or
+    /// later; `tail` if there is none. Times never decrease.
     long firstBlockSince(long floor, long tail, long timeMs) {
         if (floor >= tail) {
             return tail;
@@ -415,7 +424,7 @@ final class EntryIndex {
         return slots.get(indexOf(number));
     }
 
-    /// Most often it is asked for the first block or the last.
+    /// Most lookups are for the first or the last block.
     private int indexOf(long number) {
         int last = slots.size() - 1;
         Check.that(
@@ -441,13 +450,14 @@ final class EntryIndex {
         return low;
     }
 
-    /// Entries below `number` are not asked for any more.
+    /// Frees the blocks below `number`, whose entries are no longer needed.
     void dropBefore(long number) {
         int dropCount = 0;
         while (dropCount + 1 < slots.size() && slots.get(dropCount + 1).from <= number) {
             dropCount++;
         }
-        // The last block goes as well where it is worth it: most queues are empty at most times.
+        // Also free the last block if it is large enough to matter: most queues are empty most of
+        // the time.
         if (number >= end
                 && !slots.isEmpty()
                 && (slots.getLast().handle != 0 || end - slots.getLast().from >= HIGH_PRESSURE_BLOCK_ENTRIES)) {
@@ -473,14 +483,14 @@ final class EntryIndex {
         }
     }
 
-    /// The queue is gone.
+    /// Frees all blocks of a deleted queue.
     void dropAll() {
         slots.forEach(this::free);
         slots.clear();
         unordered = 0;
     }
 
-    /// Another index takes its place, with the blocks that are in the store.
+    /// Releases only the heap. Another index replaces this one and takes over the stored blocks.
     void releaseHeap() {
         slots.forEach(slot -> memory.add(-bytes(slot.longs) - SLOT_BYTES));
         slots.clear();
@@ -489,7 +499,7 @@ final class EntryIndex {
 
     // --- snapshots -------------------------------------------------------------------------------
 
-    /// The handle of the block of a number, 0 if it is in the heap only.
+    /// Returns the handle of the block that contains `number`; 0 if it is only in the heap.
     long handleOf(long number) {
         return slot(number).handle;
     }
@@ -498,7 +508,7 @@ final class EntryIndex {
         return slot(number).summary;
     }
 
-    /// Takes a block over that is in the store. The caller fills the summary and then calls
+    /// Adopts a block that is in the store. The caller fills in the summary and then calls
     /// [#onSummaryRestored].
     Summary addStored(long from, long blockEnd, long handle) {
         Slot slot = new Slot(from);

@@ -18,10 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Commands of transactions that came in parts and wait for their end. Nobody sees anything of them before.
+/// The commands of multi-entry transactions that wait for their commit. They have no visible effect
+/// until then.
 final class HeldCommands {
 
-    /// A transaction that does not go on for so long has no end: its process is gone.
+    /// A transaction that is idle for this long is abandoned: its process has died.
     private static final long TIMEOUT_MS = 600_000;
 
     private static final long PUBLISH = 1;
@@ -52,20 +53,21 @@ final class HeldCommands {
         transaction.commands.add(held.command());
     }
 
-    /// Takes out what was held of a transaction; `null` if that is not what its end tells.
+    /// Removes and returns a transaction's commands; `null` if their count does not match the
+    /// commit.
     @Nullable List<QueueCommand> take(CommitHeld commit) {
         Transaction found = transactions.remove(new Key(commit.process(), commit.transaction()));
         return found == null || found.commands.size() != commit.commands() ? null : found.commands;
     }
 
-    /// Drops what has no end. Cheap as long as nothing is held.
+    /// Drops abandoned transactions. Cheap while nothing is held.
     void expire(long timeMs) {
         if (!transactions.isEmpty()) {
             transactions.values().removeIf(old -> old.timeMs < timeMs - TIMEOUT_MS);
         }
     }
 
-    /// When the next one goes that has no end; [Long#MAX_VALUE] if nothing is held.
+    /// Returns the time at which the next transaction expires; [Long#MAX_VALUE] if nothing is held.
     long expiresMs() {
         long earliest = Long.MAX_VALUE;
         for (Transaction transaction : transactions.values()) {
@@ -80,8 +82,8 @@ final class HeldCommands {
         return lowest[0];
     }
 
-    /// Names what is held of messages and begins at or above `from` and below `to`; pieces of large
-    /// bodies are named by [ChunkedBodyIndex].
+    /// Reports the payloads of held messages whose address is at least `from` and below `to`.
+    /// [ChunkedBodyIndex] reports the chunks.
     void forEachPayload(long from, long to, PayloadSink sink) {
         for (Transaction transaction : transactions.values()) {
             for (QueueCommand command : transaction.commands) {
@@ -118,7 +120,7 @@ final class HeldCommands {
 
     /// ```
     /// count | for each transaction: process, transaction, timeMs, commands
-    ///         for each command:     kind and its numbers, lists with their lengths in front
+    ///         for each command:     kind and its numbers; lists are prefixed with their length
     /// ```
     void write(QueueSnapshot.Writer out) {
         out.put(transactions.size());

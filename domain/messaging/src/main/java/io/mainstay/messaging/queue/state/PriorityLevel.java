@@ -7,10 +7,10 @@ import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The messages of one priority of a queue in the order in which they came, numbered from 0.
+/// A queue's messages of one priority, in arrival order and numbered from 0.
 ///
-/// Invariants: everything below `floor` is settled, `floor` itself is not (or is `tail`); `settled` holds disjoint ranges between `floor` and `tail`
-/// that do not touch each other.
+/// Invariants: all messages below `floor` are settled. The message at `floor` is not, unless
+/// `floor` equals `tail`. `settled` holds disjoint, non-adjacent ranges between `floor` and `tail`.
 public final class PriorityLevel {
 
     final EntryIndex index;
@@ -20,13 +20,13 @@ public final class PriorityLevel {
     long live;
     long bytes;
 
-    /// Bytes that messages which are not settled have in the group's bodies, without the pieces of large ones.
+    /// The bytes that unsettled messages take in the group's payload store, excluding chunks.
     long storedBytes;
 
-    /// First number to last, of what is settled above the floor.
+    /// The settled ranges above the floor, mapping the first number to the last.
     final TreeMap<Long, Long> settled = new TreeMap<>();
 
-    /// How often messages came back, of those that did.
+    /// The return counts of messages that were requeued.
     final TreeMap<Long, Integer> returnCounts = new TreeMap<>();
 
     private final ChunkedBodyIndex chunkedBodies;
@@ -36,32 +36,33 @@ public final class PriorityLevel {
         index = new EntryIndex(store, memory);
     }
 
-    /// The number behind the newest message.
+    /// Returns the number after the newest message.
     public long tail() {
         return tail;
     }
 
-    /// The oldest message that is not settled; `tail` if there is none.
+    /// Returns the oldest unsettled message; `tail` if there is none.
     public long floor() {
         return floor;
     }
 
-    /// Messages below may have been delivered by this leader or an earlier one.
+    /// Messages below this number may have been delivered, by this leader or an earlier one.
     public long reserved() {
         return reserved;
     }
 
-    /// Messages that are not settled.
+    /// Returns the number of unsettled messages.
     public long live() {
         return live;
     }
 
-    /// Body bytes of messages that are not settled.
+    /// Returns the body bytes of the unsettled messages.
     public long bytes() {
         return bytes;
     }
 
-    /// The first message from the floor on that came at `timeMs` or later; `tail` if there is none. Asks one block for more than its summary.
+    /// Returns the first message from the floor on that was enqueued at `timeMs` or later; `tail`
+    /// if there is none. Loads one block.
     public long firstSince(long timeMs) {
         long block = index.firstBlockSince(floor, tail, timeMs);
         for (long n = block; n < tail; n++) {
@@ -72,9 +73,9 @@ public final class PriorityLevel {
         return tail;
     }
 
-    /// The first message from the floor on from which the bodies up to the newest have no more than
-    /// `maxBytes` bytes; `tail` if there is none. Only for a lane without settled messages above
-    /// the floor. Asks the first and the last block in question for more than their summaries.
+    /// Returns the first message from the floor on such that the bodies from it to the newest total
+    /// at most `maxBytes`; `tail` if there is none. Requires that no message above the floor is
+    /// settled. Loads only the first and the last block of the excess.
     public long firstWithin(long maxBytes) {
         long surplus = bytes - maxBytes;
         long n = floor;
@@ -91,12 +92,13 @@ public final class PriorityLevel {
         return n;
     }
 
-    /// Where the entry of a message stands with those that follow it, to be read on any thread.
+    /// Returns the block with a message's entry and those that follow it, for reading on any
+    /// thread.
     public EntryBlock blockOf(long number) {
         return index.blockOf(number);
     }
 
-    /// Whether the entry is in the heap.
+    /// Returns whether the entry is in the heap.
     public boolean isInHeap(long number) {
         return index.isInHeap(number);
     }
@@ -113,7 +115,7 @@ public final class PriorityLevel {
         return returnCounts.getOrDefault(number, 0);
     }
 
-    /// The first number from `number` on that is not settled; `tail` if there is none.
+    /// Returns the first unsettled number from `number` on; `tail` if there is none.
     public long nextLive(long number) {
         long from = Math.max(number, floor);
         if (settled.isEmpty()) {
@@ -123,7 +125,8 @@ public final class PriorityLevel {
         return range != null && range.getValue() >= from ? range.getValue() + 1 : from;
     }
 
-    /// The lowest address of a message that is not settled, or a lower one of its block; `Long.MAX_VALUE` if there is none.
+    /// Returns the lowest address of an unsettled message, or a lower one from its block;
+    /// `Long.MAX_VALUE` if there is none.
     long lowestAddress() {
         if (live == 0) {
             return Long.MAX_VALUE;
@@ -142,7 +145,7 @@ public final class PriorityLevel {
         return lowest;
     }
 
-    /// Names the bodies of messages that are not settled.
+    /// Reports the payloads of the unsettled messages to `sink`.
     void forEachPayload(long from, long to, PayloadSink sink) {
         if (live == 0) {
             return;
@@ -178,7 +181,8 @@ public final class PriorityLevel {
         }
     }
 
-    /// The first message, settled or not, at or above an address; `tail` if there is none. Only for addresses that rise.
+    /// Returns the first message, settled or not, at or above an address; `tail` if there is none.
+    /// Requires increasing addresses.
     private long firstAt(long address) {
         long low = floor;
         long high = index.address(floor) >= address ? floor : tail;
@@ -193,7 +197,7 @@ public final class PriorityLevel {
         return low;
     }
 
-    /// The queue is gone with everything in it. Blocks are not asked for, but for those with large messages.
+    /// Releases all messages of a deleted queue. Loads only the blocks that have chunked messages.
     void drop() {
         for (long n = floor; n < tail; n = index.blockEnd(n)) {
             if (index.hasChunked(n)) {
@@ -212,12 +216,12 @@ public final class PriorityLevel {
         storedBytes = 0;
     }
 
-    /// Memory is short: the heap keeps less of this lane.
+    /// Reduces this level's heap use under memory pressure.
     void shrink() {
         index.shrink(live);
     }
 
-    /// A snapshot takes its place.
+    /// Releases the heap before a snapshot replaces this level.
     void releaseHeap() {
         index.releaseHeap();
     }
@@ -230,7 +234,7 @@ public final class PriorityLevel {
         storedBytes += entry.bytes();
     }
 
-    /// Settles what is live from `first` to `last`.
+    /// Settles the unsettled messages from `first` to `last`.
     void settle(long first, long last) {
         Check.that(last < tail, "Cannot settle up to message %d: the priority level ends at %d", last, tail);
         for (long n = nextLive(first); n <= last; n = nextLive(n)) {
@@ -249,7 +253,7 @@ public final class PriorityLevel {
         }
     }
 
-    /// Everything below `number` goes. Whole blocks go without being asked for.
+    /// Removes all messages below `number`. Whole blocks are dropped without loading them.
     void truncate(long number) {
         long end = Math.min(number, tail);
         if (!settled.isEmpty()) {

@@ -10,36 +10,36 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/// Which entries of senders that number them have happened, and with which replies: what a sender
-/// sends again happens once, and nothing happens before what it sent earlier.
+/// Deduplicates numbered log entries and caches their replies. An entry that its sender retries is
+/// applied once, and never before the sender's earlier entries.
 ///
-/// Part of the state. A sender that was not heard of for [#IDLE_TIMEOUT_MS] is forgotten, by the
-/// time of the log, and so is the one that was not heard of for longest if there are too many;
-/// nobody sends anything again after so long.
+/// Replicated state. A sender is evicted after [#IDLE_TIMEOUT_MS] of log time without an entry; no
+/// sender retries that late. If there are too many senders, the least recently used one is evicted.
 final class ProposalDeduplicator {
 
     static final int MAX_SENDERS = 4_096;
     static final long IDLE_TIMEOUT_MS = 60L * 60 * 1_000;
 
-    /// Entries that a sender may have under way together: the replies of so many are kept.
+    /// The number of entries that a sender may have in flight. The replies of this many entries are
+    /// cached.
     static final int MAX_IN_FLIGHT = 4;
 
-    /// The longest unused first.
+    /// The least recently used sender first.
     private final LinkedHashMap<Long, Sender> senders = new LinkedHashMap<>();
 
-    /// The offset of the entry that began with a number last; its other commands are judged by
-    /// `missing` and `originalReplies`.
+    /// The offset of the latest numbered entry. `missing` and `originalReplies` determine how its
+    /// other commands are handled.
     private long offset = -1;
 
     private boolean missing;
 
-    /// Replies to a command that happened before; `null` if it happens now.
+    /// The cached replies if the current entry is a duplicate; `null` if it is new.
     private long @Nullable [] originalReplies;
 
-    /// Replies that are noted for a later time.
+    /// The current entry's replies, recorded for a later duplicate.
     private final List<Long> recordedReplies = new ArrayList<>();
 
-    /// Of the present entry: its sender, and how many commands there were.
+    /// The current entry's sender, and the number of its commands so far.
     private @Nullable Sender currentSender;
 
     private int commandCount;
@@ -48,12 +48,12 @@ final class ProposalDeduplicator {
         long usedMs;
         long last;
 
-        /// Of the last entries, by number modulo [#MAX_IN_FLIGHT]: place among the commands and
-        /// reply of each that is not the usual one, in turn.
+        /// The replies of the latest entries, by number modulo [#MAX_IN_FLIGHT]. Holds pairs of
+        /// command index and reply, only for replies other than `STORED`.
         final long[][] replies = new long[MAX_IN_FLIGHT][0];
     }
 
-    /// An entry of that offset begins with its number.
+    /// Starts the numbered entry at this offset.
     PublishReply beginEntry(long entryOffset, long timeMs, Numbered numbered) {
         offset = entryOffset;
         commandCount = 0;
@@ -98,12 +98,13 @@ final class ProposalDeduplicator {
         }
     }
 
-    /// Whether the entry of that offset began with a number.
+    /// Returns whether the entry at this offset is numbered.
     boolean isNumbered(long entryOffset) {
         return entryOffset == offset;
     }
 
-    /// The reply to the next command of the present entry if it does not happen; `null` if it does.
+    /// Returns the reply for the current entry's next command if it must be skipped; `null` if it
+    /// must be applied.
     @Nullable PublishReply replyIfSkipped() {
         if (missing) {
             return PublishReply.MISSING;
@@ -121,7 +122,7 @@ final class ProposalDeduplicator {
         return PublishReply.STORED;
     }
 
-    /// The next command of the present entry has happened.
+    /// Records the reply of the current entry's next command, which was applied.
     void recordReply(PublishReply reply) {
         int commandIndex = commandCount++;
         Sender sender = currentSender;
@@ -140,7 +141,7 @@ final class ProposalDeduplicator {
     }
 
     /// ```
-    /// count | for each sender, the longest unused first: sender, usedMs, last, and for each of its last entries a list with its length in front
+    /// count | for each sender, least recently used first: sender, usedMs, last, and a length-prefixed list for each of its latest entries
     /// ```
     void write(QueueSnapshot.Writer out) {
         out.put(senders.size());

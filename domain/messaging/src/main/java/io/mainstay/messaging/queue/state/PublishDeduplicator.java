@@ -9,35 +9,34 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 
-/// What came of publishers that number their messages, for each queue of a group. Part of the
-/// state: what a queue has stored and what is known of its publishers is of the same moment.
+/// Deduplicates idempotent publishes, with one [SequenceWindow] per queue and publisher. Replicated
+/// state, so the windows are always consistent with the queues' contents.
 ///
-/// A publisher is forgotten when it was not heard of at a queue for [#IDLE_TIMEOUT_MS], by the time
-/// of the log, and the one that was not heard of for longest if there are too many. What it sends
-/// again then is stored again.
+/// A window is evicted after [#IDLE_TIMEOUT_MS] of log time without a publish. If there are too
+/// many windows, the least recently used one is evicted. After an eviction, a retried message is
+/// stored again.
 final class PublishDeduplicator {
 
-    /// Publishers of one queue.
     static final int MAX_PUBLISHERS_PER_QUEUE = 1_024;
 
-    /// Publishers of all queues together: up to 800 bytes of heap for each.
+    /// The limit for all queues together. Each window takes up to 800 bytes of heap.
     static final int MAX_PUBLISHERS = 16_384;
 
     static final long IDLE_TIMEOUT_MS = 7L * 24 * 60 * 60 * 1_000;
 
-    /// The longest unused first.
+    /// The least recently used window first.
     private final LinkedHashSet<SequenceWindow> all = new LinkedHashSet<>();
 
-    /// By queue and publisher, the longest unused first.
+    /// The windows by queue and publisher, the least recently used first.
     private final Map<Long, LinkedHashMap<String, SequenceWindow>> byQueue = new HashMap<>();
 
-    /// Whether the queue has the message.
+    /// Returns whether the queue has already stored the message.
     boolean has(long queue, String publisher, long sequence) {
         SequenceWindow window = window(queue, publisher);
         return window != null && window.has(sequence);
     }
 
-    /// The queue has the message from now on.
+    /// Records that the queue has stored the message.
     void add(long queue, String publisher, long sequence, long timeMs) {
         SequenceWindow window = window(queue, publisher);
         if (window == null) {
@@ -85,7 +84,7 @@ final class PublishDeduplicator {
         }
     }
 
-    /// The queue is gone.
+    /// Removes the windows of a deleted queue.
     void removeQueue(long queue) {
         LinkedHashMap<String, SequenceWindow> queueWindows = byQueue.remove(queue);
         if (queueWindows != null) {
@@ -99,7 +98,7 @@ final class PublishDeduplicator {
     }
 
     /// ```
-    /// count | for each publisher of a queue, the longest unused first: queue, bytes of the name, name (filled up to longs), usedMs, highest, bits
+    /// count | for each window, least recently used first: queue, name length, name (padded to longs), usedMs, highest, bits
     /// ```
     void write(QueueSnapshot.Writer out) {
         out.put(all.size());

@@ -2,15 +2,16 @@ package io.mainstay.messaging.queue.state;
 
 import io.mainstay.common.NumberedEnum;
 
-/// What became of a publish command.
+/// The result of a publish command.
 public enum PublishReply implements NumberedEnum {
-    /// In all its queues that exist.
+    /// All target queues that exist have the message.
     STORED(0),
-    /// At least one queue was full and refused it; the others have it.
+    /// At least one queue was full and rejected the message. The others have it.
     REJECTED(1),
-    /// Parts of a transaction are missing: nothing of it has happened, and nothing will.
+    /// Parts of the transaction are missing. None of it was applied, or will be.
     INCOMPLETE(2),
-    /// Something that its sender sent earlier has not happened: nothing of this has either, and nothing will.
+    /// An earlier entry of the same sender was not applied. None of this entry was applied either,
+    /// or will be.
     MISSING(3);
 
     private final int number;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Supplier;
 
-/// The blocks of one queue, which is named when one of them cannot be read.
+/// Wraps the block store for one queue, and adds the queue's name to read errors.
 final class QueueBlockStore implements BlockStore {
 
     private final BlockStore store;

@@ -1,15 +1,14 @@
 package io.mainstay.messaging.queue.state;
 
-/// What a queue keeps of one message.
+/// A queue's index entry for one message.
 ///
-/// @param address and
-/// @param bytes of the message in the bodies of the group; of one with a [large][#isChunked] body
-///     only what is in front of it
-/// @param timeMs when it came to the queue
-/// @param expiresMs when it goes by its own time to live, -1: never
+/// @param address the address of the message in the group's payload store
+/// @param bytes its size there; for a [chunked][#isChunked] message, only the bytes before the body
+/// @param timeMs the time at which it was enqueued
+/// @param expiresMs the time at which its per-message TTL expires; -1 for never
 public record QueueEntry(long address, int bytes, int bodyBytes, long timeMs, long expiresMs) {
 
-    /// The body came as chunks and lies elsewhere.
+    /// Returns whether the body was sent as chunks and is stored separately.
     public boolean isChunked() {
         return bodyBytes > bytes;
     }

@@ -36,15 +36,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 
-/// What the queues of one data group hold. A message's bytes stay in the group's bodies; a queue
-/// keeps an entry that points at them.
+/// The state machine for the queues of one data group. A message's bytes stay in the group's
+/// payload store, and a queue keeps an entry that points to them.
 ///
-/// Who consumes, what is in hand and what has expired is the leader's knowledge
-/// ([io.mainstay.messaging.queue.leader.QueueDispatcher]); here stands what must survive it: which
-/// messages there are, which are settled, how often one came back.
+/// Only the leader knows the consumers, the unacked messages and the expired ones; see
+/// [io.mainstay.messaging.queue.leader.QueueDispatcher]. This class holds what must survive a
+/// failover: which messages exist, which are settled, and their return counts.
 public final class QueueMachine implements StateMachine<QueueCommand, PublishReply> {
 
-    /// Queues whose heap is looked at together.
+    /// The number of queues that one call of [#shrinkSome] visits.
     private static final int QUEUES_PER_SHRINK = 16;
 
     private final TreeMap<Long, QueueState> queues = new TreeMap<>();
@@ -53,10 +53,10 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     private final TreeMap<Long, DelayedExchangeState> delayedExchanges = new TreeMap<>();
     private final Map<Long, DelayedExchangeState> changedExchanges = new LinkedHashMap<>();
 
-    /// Of no member's state: kept for the listener until the next [#publish(long)].
+    /// Not replicated state: kept for the listener until the next [#publish(long)].
     private final List<RejectedMessage> rejected = new ArrayList<>();
 
-    /// The queue whose heap was looked at last, see [#shrinkSome].
+    /// The last queue that [#shrinkSome] visited.
     private long lastShrunkQueue = Long.MIN_VALUE;
 
     private boolean restored;
@@ -71,18 +71,18 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     private final Timers.Sizing delayedShape;
     private LongFunction<String> queueNames = id -> "queue " + id;
 
-    /// @param store where the indexes of long queues go
-    /// @param memory what queues may keep in the heap, with those of the other machines of this node
+    /// @param store receives the index blocks of long queues
+    /// @param memory the heap budget of queues, shared with this node's other queue state machines
     public QueueMachine(BlockStore store, QueueMemory memory) {
         this(store, memory, Timers.Sizing.DEFAULT);
     }
 
-    /// With as much heap as it takes.
+    /// Creates a state machine without a heap limit.
     public QueueMachine(BlockStore store) {
         this(store, QueueMemory.UNBOUNDED);
     }
 
-    /// @param shape of delayed exchanges; the same as long as there are snapshots
+    /// @param shape the timer layout of delayed exchanges; must not change while snapshots exist
     QueueMachine(BlockStore store, QueueMemory memory, Timers.Sizing shape) {
         this.store = store;
         this.memory = memory;
@@ -94,17 +94,18 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         this(BlockStore.NONE);
     }
 
-    /// Apply thread, or before the group starts.
+    /// Call on the apply thread, or before the group starts.
     public void setListener(QueueStateListener target) {
         listener = target;
     }
 
-    /// Sets how queues are called in messages for people, by id; any thread asks. Before the group starts.
+    /// Sets the function that names a queue in error messages; any thread may invoke it. Call
+    /// before the group starts.
     public void setQueueNames(LongFunction<String> naming) {
         queueNames = naming;
     }
 
-    /// What this machine's queues may keep in the heap, and what belongs to them elsewhere. Any thread.
+    /// Returns the heap budget for these queues and their read-ahead buffers. Any thread.
     public QueueMemory memory() {
         return memory;
     }
@@ -113,28 +114,29 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         return new QueueBlockStore(store, () -> queueNames.apply(queue));
     }
 
-    /// The queue, or `null`. Apply thread only.
+    /// Returns the queue, or `null`. Apply thread only.
     public @Nullable QueueState queue(long id) {
         return queues.get(id);
     }
 
-    /// All queues by id. Apply thread only.
+    /// Returns all queues, ordered by id. Apply thread only.
     public Iterable<QueueState> queues() {
         return queues.values();
     }
 
-    /// What waits at a delayed exchange, by the id of its own queue; `null` if there is none. Apply thread only.
+    /// Returns a delayed exchange by the id of its internal queue, or `null`. Apply thread only.
     public @Nullable DelayedExchangeState delayedExchange(long id) {
         return delayedExchanges.get(id);
     }
 
-    /// All delayed exchanges by id. Apply thread only.
+    /// Returns all delayed exchanges, ordered by id. Apply thread only.
     public Iterable<DelayedExchangeState> delayedExchanges() {
         return delayedExchanges.values();
     }
 
-    /// From when on a command of any kind drops something whose end did not come: time passes with commands only. [Long#MAX_VALUE] if there is nothing of that
-    /// kind. Apply thread only.
+    /// Returns the time from which any command expires an abandoned upload or transaction;
+    /// [Long#MAX_VALUE] if there is none. The state machine's time advances only with commands.
+    /// Apply thread only.
     public long expiresMs() {
         return Math.min(held.expiresMs(), chunkedBodies.expiresMs());
     }
@@ -214,7 +216,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         return proposalDeduplicator.isNumbered(offset) ? applyDeduplicated(timeMs, command) : apply(timeMs, command);
     }
 
-    /// A command of an entry that may have come before.
+    /// Applies a command of a numbered entry, which may be a duplicate.
     private Applied<PublishReply> applyDeduplicated(long timeMs, QueueCommand command) {
         PublishReply originalReply = proposalDeduplicator.replyIfSkipped();
         if (originalReply != null) {
@@ -275,9 +277,10 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         return publish(timeMs, publish, once, NO_CHUNKS) >= 0 ? STORED : REJECTED;
     }
 
-    /// The number of queues that took it, or the negative of one more than that if one refused it.
+    /// Returns the number `n` of queues that stored the message, or `-n - 1` if any queue rejected
+    /// it.
     ///
-    /// @param once who published it as what, if its publisher numbers its messages
+    /// @param once the publisher and sequence of an idempotent publish, otherwise `null`
     private int publish(long timeMs, Publish publish, @Nullable Once once, long[] chunks) {
         boolean allStored = true;
         int stored = 0;
@@ -311,7 +314,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         return allStored ? stored : -stored - 1;
     }
 
-    /// The queue has the message: what comes again is a duplicate.
+    /// Records that the queue has the message, so that a retry is detected as a duplicate.
     private void recordSequence(long queue, @Nullable Once once, long timeMs) {
         if (once != null) {
             publishDeduplicator.add(queue, once.publisher(), once.sequence(), timeMs);
@@ -331,14 +334,14 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         }
     }
 
-    /// The number of delayed exchanges of that id, which is 1 or 0.
+    /// Returns 1 if a delayed exchange with this id stored the message, otherwise 0.
     private int addDelayed(long id, Publish publish, @Nullable Once once, long timeMs) {
         DelayedExchangeState delayed = delayedExchanges.get(id);
         if (delayed == null) {
             return 0;
         }
         long dueMs = timeMs + Math.max(0, publish.ttlMs());
-        // A delay may be as long as a number can say.
+        // A delay can be as large as Long.MAX_VALUE, so saturate on overflow.
         dueMs = dueMs < timeMs ? Long.MAX_VALUE : dueMs;
         delayed.add(new DelayedMessage(dueMs, publish.address(), publish.bytes(), publish.bodyBytes()));
         changedExchanges.put(id, delayed);
@@ -407,7 +410,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                 || chunkedBodies.isComplete(publish.part(), publish.upload(), publish.chunks());
     }
 
-    /// Address and bytes of each piece of a large message's body in turn.
+    /// Returns the chunks of a large message's body, as pairs of address and size.
     public long[] chunksOf(QueueEntry entry) {
         return Check.present(
                 chunkedBodies.chunks(entry.address()), "No chunks are recorded for the message at address %d", entry.address());
@@ -486,7 +489,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         return STORED;
     }
 
-    /// Each call looks at some queues in turn, as long as memory is short: those that keep what they took when it was not.
+    /// Under memory pressure, shrinks a few queues per call, round-robin. They may still hold
+    /// blocks from before the pressure rose.
     private void shrinkSome() {
         if (memory.pressure() == QueueMemory.Pressure.NORMAL) {
             return;

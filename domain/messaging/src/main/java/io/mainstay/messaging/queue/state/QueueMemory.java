@@ -2,29 +2,30 @@ package io.mainstay.messaging.queue.state;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What the queues of a node take of the heap together: blocks of their indexes, and messages that were read from the disk before somebody has room for them. Counted
-/// by block and by message that was read, never with each message. Thread-safe.
+/// Accounts for the heap that all queues of a node use: index blocks, and messages read ahead from
+/// disk. Updated per block and per message read, never per published message. Thread-safe.
 ///
-/// The more it is, the less each queue keeps: what a member has in its heap is no part of the state.
+/// The higher the usage, the less each queue keeps in the heap. What a replica keeps there is not
+/// replicated state.
 public final class QueueMemory {
 
-    /// As if the heap had no end.
+    /// A budget without a limit.
     static final QueueMemory UNBOUNDED = new QueueMemory(Long.MAX_VALUE / 4);
 
     private final long budgetBytes;
     private final AtomicLong used = new AtomicLong();
 
-    /// How much of the heap there is.
+    /// The heap usage relative to the budget.
     public enum Pressure {
-        /// Each queue may keep a few blocks.
+        /// Within the budget: each queue may keep a few blocks.
         NORMAL,
-        /// More is taken than was meant for all of them: each keeps what came last.
+        /// Above the budget: each queue keeps only its newest blocks.
         HIGH,
-        /// More than twice that: each keeps next to nothing.
+        /// Above twice the budget: each queue keeps almost nothing.
         CRITICAL
     }
 
-    /// @param budgetBytes bytes that queues may take before they keep less
+    /// @param budgetBytes the heap that queues may use before they keep less
     public QueueMemory(long budgetBytes) {
         this.budgetBytes = budgetBytes;
     }
@@ -41,7 +42,7 @@ public final class QueueMemory {
         return current <= 2 * budgetBytes ? Pressure.HIGH : Pressure.CRITICAL;
     }
 
-    /// Bytes that they take now.
+    /// Returns the bytes currently in use.
     public long used() {
         return used.get();
     }

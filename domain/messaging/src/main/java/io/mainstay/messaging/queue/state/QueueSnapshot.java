@@ -11,35 +11,38 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.zip.CRC32C;
 
-/// The bytes of all queues of a group, in order of id.
+/// The snapshot format of all queues of a group, ordered by id.
 ///
 /// ```
-/// count | for each queue: id, rejectLength, rejectBytes, lanes
-///         for each lane:  number, floor, tail, reserved, live, bytes, stored, ranges (first, last), returns (number, count), blocks
-///         for each block from the floor's on: handle, its first number and the one behind its last, timeMs of its last entry, body bytes, stored bytes,
-///                         large bodies, lowest address, highest address, whether an address in it is lower than one before it;
-///                         or 0 for blocks in the heap, the number behind the last of them, and their entries from the floor on (address, bytes and bodyBytes, timeMs, expiresMs)
+/// count | for each queue: id, rejectLength, rejectBytes, priority levels
+///         for each level: priority, floor, tail, reserved, live, bytes, stored bytes, ranges (first, last), returns (number, count), blocks
+///         for each block, starting at the floor's:
+///             in the store: handle, first number, end number, timeMs of the last entry, body bytes, stored bytes,
+///                           chunked bodies, lowest address, highest address, whether its addresses are unordered
+///             in the heap:  0, end number of this run of blocks, and their entries from the floor on
+///                           (address, bytes and bodyBytes, timeMs, expiresMs)
 /// ```
-/// and at the end the [ChunkedBodyIndex], the [DelayedExchangeSnapshot], the [PublishDeduplicator],
-/// the [HeldCommands] and the [ProposalDeduplicator]. Version 4 had no senders. In version 3 all
-/// blocks but the last had 1,024 entries, and their numbers were not written. All numbers are
-/// longs; a list has its length in front. Entries of settled messages above the floor are written,
-/// too: an index has no holes. A block that is in the [BlockStore] is only named.
+/// These sections follow: [ChunkedBodyIndex], [DelayedExchangeSnapshot], [PublishDeduplicator],
+/// [HeldCommands] and [ProposalDeduplicator]. Version 4 lacks the last one. In version 3, all
+/// blocks but the last have 1,024 entries, and their numbers are not written.
+///
+/// All numbers are longs, and a list is prefixed with its length. Entries of settled messages above
+/// the floor are written too, because an index has no holes. A block in the [BlockStore] is only
+/// referenced by its handle.
 final class QueueSnapshot {
 
     static final int VERSION = 5;
     private static final int BUFFER_BYTES = 64 << 10;
 
-    /// Since which blocks may have fewer entries than before.
+    /// The first version in which blocks can have fewer entries.
     private static final int VARIABLE_BLOCKS_VERSION = 4;
 
-    /// Entries of a block in version 3.
+    /// The number of entries per block in version 3.
     private static final int V3_BLOCK_ENTRIES = 1024;
 
     private QueueSnapshot() {}
 
-    /// @param byHandle whether blocks in the store are named, instead of written with what they
-    ///     hold
+    /// @param byHandle whether stored blocks are referenced by handle instead of written in full
     static void write(
             TreeMap<Long, QueueState> queues,
             ChunkedBodyIndex chunkedBodies,
@@ -90,7 +93,7 @@ final class QueueSnapshot {
         for (long n = level.floor; n < level.tail; ) {
             long handle = byHandle ? level.index.handleOf(n) : 0;
             long end = level.index.blockEnd(n);
-            // Blocks in the heap are one: where they begin differs by member.
+            // Merge adjacent heap blocks, because their boundaries differ between replicas.
             while (handle == 0 && end < level.tail && !(byHandle && level.index.handleOf(end) != 0)) {
                 end = level.index.blockEnd(end);
             }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.TreeMap;
 
-/// What one queue holds. Written by [QueueMachine]; the dispatcher reads it on the same thread.
+/// The replicated state of one queue. Written by [QueueMachine]; the dispatcher reads it on the
+/// same thread.
 public final class QueueState {
 
     final long id;
@@ -20,7 +21,7 @@ public final class QueueState {
     long messages;
     long bytes;
 
-    /// Counted since this process began or restored a snapshot; no part of the state.
+    /// Counted since the process started or restored a snapshot. Not replicated state.
     long duplicates;
 
     QueueState(
@@ -42,18 +43,19 @@ public final class QueueState {
         return id;
     }
 
-    /// Messages that are not settled.
+    /// Returns the number of unsettled messages.
     public long messages() {
         return messages;
     }
 
-    /// Body bytes of messages that are not settled.
+    /// Returns the body bytes of the unsettled messages.
     public long bytes() {
         return bytes;
     }
 
-    /// Messages that it had already and did not take again, see [io.mainstay.messaging.queue.command.QueueCommand.Once]; only the difference between two
-    /// looks means something.
+    /// Returns the number of duplicate publishes dropped; see
+    /// [io.mainstay.messaging.queue.command.QueueCommand.Once]. Only the difference between two
+    /// readings is meaningful.
     public long duplicates() {
         return duplicates;
     }
@@ -63,17 +65,17 @@ public final class QueueState {
         return rejectLength;
     }
 
-    /// As above.
+    /// See [#rejectLength()].
     public long rejectBytes() {
         return rejectBytes;
     }
 
-    /// The lane, if a message ever came to it.
+    /// Returns the priority level, or `null` if it has never had a message.
     public @Nullable PriorityLevel level(int number) {
         return levels.get(number);
     }
 
-    /// Lanes by number, the most urgent last.
+    /// Returns the priorities in use, in ascending order.
     public Iterable<Integer> priorities() {
         return levels.keySet();
     }

@@ -2,19 +2,20 @@ package io.mainstay.messaging.queue.state;
 
 import java.util.Collection;
 
-/// Hears, on the apply thread, what became of queues since the last time.
+/// Receives the changes to queues since the last notification, on the apply thread.
 public interface QueueStateListener {
 
-    /// @param queues that were opened or whose content changed
-    /// @param deleted ids of those that are gone
+    /// @param queues the queues that were opened or whose contents changed
+    /// @param deleted the ids of deleted queues
     void onApplied(Collection<QueueState> queues, Collection<Long> deleted);
 
-    /// Delayed exchanges that were opened or where messages came or went; before [#onApplied].
+    /// Reports delayed exchanges that were opened or whose messages changed. Called before
+    /// [#onApplied].
     void onDelayedExchangesChanged(Collection<DelayedExchangeState> exchanges);
 
-    /// What full queues did not take; before [#onApplied].
+    /// Reports messages that full queues rejected. Called before [#onApplied].
     void onPublishesRejected(Collection<RejectedMessage> messages);
 
-    /// Everything is as a snapshot has it.
+    /// Called after the state was restored from a snapshot.
     void onRestored(Collection<QueueState> queues);
 }

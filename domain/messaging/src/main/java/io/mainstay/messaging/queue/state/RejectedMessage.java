@@ -1,8 +1,7 @@
 package io.mainstay.messaging.queue.state;
 
-/// A message that a full queue did not take. It is known to the dispatcher of this moment only: its
-/// publisher is told, so nothing is lost with it.
+/// A message that a full queue rejected. Only the current dispatcher learns of it. Its publisher is
+/// notified, so losing this record loses no data.
 ///
-/// @param chunks where the body lies, address and bytes of each piece in turn, if it came in
-///     pieces; otherwise empty
+/// @param chunks the body's chunks as pairs of address and size; empty if the body is not chunked
 public record RejectedMessage(long queue, QueueEntry entry, long[] chunks) {}

@@ -3,13 +3,15 @@ package io.mainstay.messaging.queue.state;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// Which sequences of one publisher came to one queue, as far as they are less than [#SIZE] below the highest one; lower ones count as having come.
+/// A sliding window of the sequences that one queue has received from one publisher. Sequences that
+/// are [#SIZE] or more below the highest count as received.
 ///
-/// They need not come in order: a publisher uses several channels, and what was refused comes again behind its successors. So a message that was never
-/// stored is taken whenever it comes, as long as its publisher has fewer than [#SIZE] of them unconfirmed.
+/// Sequences may arrive out of order: a publisher uses several channels, and retries a rejected
+/// message after its successors. A message that was never stored is accepted whenever it arrives,
+/// provided that its publisher has fewer than [#SIZE] unconfirmed messages.
 final class SequenceWindow {
 
-    /// Sequences; a power of 2.
+    /// The window size in sequences; a power of 2.
     static final int SIZE = 4_096;
 
     private static final int WORDS = SIZE / Long.SIZE;
@@ -19,7 +21,7 @@ final class SequenceWindow {
     long usedMs;
     private long highest;
 
-    /// A bit for each sequence modulo [#SIZE].
+    /// One bit per sequence, modulo [#SIZE].
     private final long[] bits = new long[WORDS];
 
     SequenceWindow(long queue, String publisher) {
@@ -43,13 +45,13 @@ final class SequenceWindow {
         bits[word(sequence)] |= bit(sequence);
     }
 
-    /// The places of what is above the highest until now were those of lower ones.
+    /// Clears the bits above the current highest sequence, which still belong to older sequences.
     private void clearUpTo(long upTo) {
         if (upTo - Math.max(highest, 0) >= SIZE) {
             Arrays.fill(bits, 0);
             return;
         }
-        // Counted in steps: behind the highest number there is comes no further one.
+        // Count steps, not sequences, to avoid an overflow at Long.MAX_VALUE.
         for (long steps = upTo - highest; steps > 0; steps--) {
             long sequence = highest + steps;
             bits[word(sequence)] &= ~bit(sequence);

@@ -1,4 +1,5 @@
-/// What queues hold: sequences of entries that point at bodies, and which of them are settled. Pure. Start at [QueueMachine].
+/// The replicated state of queues: index entries that point to message payloads, and which of them
+/// are settled. Deterministic. Start at [QueueMachine].
 @NullMarked
 package io.mainstay.messaging.queue.state;
 

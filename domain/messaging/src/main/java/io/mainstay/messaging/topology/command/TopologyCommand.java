@@ -2,23 +2,27 @@ package io.mainstay.messaging.topology.command;
 
 import io.mainstay.messaging.api.TopologyChange;
 
-/// What the log of `meta` says about the topology.
+/// A topology command in the log of `meta`.
 public sealed interface TopologyCommand {
 
-    /// Raft id of the only node that there was when commands did not say theirs.
+    /// The raft id assumed for commands without a node id. They were written when there was only
+    /// one node.
     int FIRST_NODE = 1;
 
-    /// Somebody asked for a change.
+    /// Applies a requested change.
     ///
-    /// @param node raft id of the node that was asked: queues that live with their connection or their node lie there
+    /// @param node the raft id of the node that received the request; it hosts exclusive and
+    ///     non-durable queues
     record ApplyChange(int node, TopologyChange change) implements TopologyCommand {}
 
-    /// Somebody asked for a durable queue that is to have one copy, on that node. What its arguments and policies said of that is decided before: they may change.
+    /// Declares a durable queue with a single replica on `node`. The placement is derived from
+    /// arguments and policies before the command is proposed, because they may change.
     record DeclareSingleReplicaQueue(int node, TopologyChange.DeclareQueue queue) implements TopologyCommand {}
 
-    /// The node has started: what belonged to its connections or was not to survive it (exclusive and non-durable queues) goes.
+    /// Records that a node has started, and deletes its exclusive and non-durable queues.
     ///
-    /// @param alone whether no other node was there: then non-durable exchanges go, too, which belong to the cluster
+    /// @param alone whether no other node was reachable; if so, non-durable exchanges, which belong
+    ///     to the whole cluster, are deleted too
     record Boot(int node, boolean alone) implements TopologyCommand {
 
         public Boot(int node) {
@@ -26,6 +30,6 @@ public sealed interface TopologyCommand {
         }
     }
 
-    /// The exclusive queues of that connection go.
+    /// Deletes the exclusive queues of a closed connection.
     record ConnectionClosed(String owner) implements TopologyCommand {}
 }

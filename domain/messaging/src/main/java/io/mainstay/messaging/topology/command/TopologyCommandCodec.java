@@ -35,14 +35,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The bytes of commands: a number for the kind, then the fields in the order of the record, see [TopologyFieldWriter]. A kind keeps its number
-/// and bytes for ever, so that every log that was written can be read; what needs other bytes gets a new kind, at a new [FormatLevel].
+/// Encodes and decodes topology commands: a kind number, then the fields in record order; see
+/// [TopologyFieldWriter]. A kind's number and layout never change, so that every existing log stays
+/// readable. A new layout gets a new kind, at a new [FormatLevel].
 public final class TopologyCommandCodec {
 
-    /// The level since which a command names its node.
+    /// The format level from which commands include their node id.
     private static final int NODE_ID_LEVEL = 2;
 
-    /// The level since which a virtual host has tags and a default queue type.
+    /// The format level from which a virtual host has tags and a default queue type.
     private static final int VHOST_PROFILE_LEVEL = 2;
 
     private static final int BOOT = 1;
@@ -73,7 +74,7 @@ public final class TopologyCommandCodec {
 
     private TopologyCommandCodec() {}
 
-    /// The level of a command's form, which goes to the log beside it.
+    /// Returns the format level of a command's encoding, which is stored with it in the log.
     public static int levelOf(TopologyCommand command) {
         return switch (command) {
             case Boot(int _, boolean alone) -> alone ? NODE_ID_LEVEL : FormatLevel.AUTHORITIES;
@@ -205,9 +206,10 @@ public final class TopologyCommandCodec {
         return Check.present(UserLimit.of(key), "Unknown user limit '%s' in a topology command", key);
     }
 
-    /// A failed check if the bytes are not a command.
+    /// Decodes a command. Fails a check if the bytes are malformed.
     ///
-    /// @throws io.mainstay.kernel.group.NewerFormatException if this program does not know the level
+    /// @throws io.mainstay.kernel.group.NewerFormatException if this version does not support the
+    ///     level
     public static TopologyCommand decode(int level, ByteBuffer bytes) {
         FormatLevel.requireSupported(level);
         TopologyFieldReader in = new TopologyFieldReader(bytes);

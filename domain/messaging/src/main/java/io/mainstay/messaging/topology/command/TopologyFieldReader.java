@@ -15,7 +15,7 @@ public final class TopologyFieldReader extends FieldReader {
         super(buffer);
     }
 
-    /// A count of things of at least one byte.
+    /// Reads the size of a list whose elements take at least one byte each.
     public int count() {
         return count(1);
     }

@@ -4,7 +4,7 @@ import io.mainstay.common.FieldWriter;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableCodec;
 
-/// Adds the topology's own fields: field tables as AMQP writes them.
+/// Extends [FieldWriter] with AMQP-encoded field tables, for topology commands and snapshots.
 public final class TopologyFieldWriter extends FieldWriter {
 
     public TopologyFieldWriter(int expectedBytes) {

@@ -1,4 +1,5 @@
-/// What goes to the log of `meta` when the topology changes. Start with [TopologyCommand]; its bytes are [TopologyCommandCodec].
+/// The commands that record topology changes in the log of `meta`. Start with [TopologyCommand];
+/// [TopologyCommandCodec] encodes them.
 @NullMarked
 package io.mainstay.messaging.topology.command;
 

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// What values of arguments may be. Each says what is wrong in the form in which RabbitMQ prints it, or `null`.
+/// Validators for argument values. Each returns the error in RabbitMQ's format, or `null` if the
+/// value is valid.
 final class ArgumentValidators {
 
     private static final long MAX_EXPIRY_MS = 315_360_000_000L;

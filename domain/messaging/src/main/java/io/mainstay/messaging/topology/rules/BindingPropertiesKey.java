@@ -9,8 +9,11 @@ import java.util.Base64;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/// The name of a binding among those of the same two ends: `~` for an empty key without arguments, the key in URL form, and with arguments `~` and a hash
-/// behind it. RabbitMQ's hash is one of Erlang's own; clients take the key as it is told.
+/// Builds the `properties_key` that identifies a binding among those with the same source and
+/// destination. It is the URL-encoded routing key, followed by `~` and a hash if there are
+/// arguments. An empty key without arguments gives `~`.
+///
+/// RabbitMQ uses an Erlang-specific hash instead, but clients treat the key as opaque.
 public final class BindingPropertiesKey {
 
     private BindingPropertiesKey() {}

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 
-/// What may be a binding of an exchange, by its way of routing.
+/// Validates a binding against the routing type of its source exchange.
 public final class BindingRules {
 
     private static final int MAX_WEIGHT = 10_000;
@@ -18,7 +18,7 @@ public final class BindingRules {
 
     private BindingRules() {}
 
-    /// `null` if nothing is wrong.
+    /// Returns the rejection, or `null` if the binding is valid.
     public static @Nullable Rejected validate(Routing routing, Bind request) {
         String error =
                 switch (routing) {
@@ -29,7 +29,7 @@ public final class BindingRules {
         return error == null ? null : new Rejected(Reason.PRECONDITION_FAILED, error);
     }
 
-    /// Buckets of a binding to an exchange with consistent hashing: 1 to 10,000.
+    /// Returns the number of buckets of a binding on a consistent-hash exchange: 1 to 10,000.
     public static int weight(String routingKey) {
         Integer weight = parseInteger(routingKey);
         return weight == null ? 1 : Math.clamp(weight, 1, MAX_WEIGHT);

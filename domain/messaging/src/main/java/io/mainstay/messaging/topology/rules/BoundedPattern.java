@@ -5,16 +5,19 @@ import org.jspecify.annotations.Nullable;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/// A regular expression that an operator wrote, found anywhere in a name as RabbitMQ does. What it may cost is bounded: an expression that reads more than
-/// [#MAX_READS] characters (`(a+)+$` does) counts as not found. Thread-safe.
+/// An operator-supplied regular expression with a bounded matching cost. As in RabbitMQ, it may
+/// match anywhere in a name. A match that reads more than [#MAX_READS] characters, as `(a+)+$` can,
+/// counts as no match. Thread-safe.
 public final class BoundedPattern {
 
     public static final int MAX_LENGTH = 1024;
 
-    /// Characters that one match may read; names have at most 255, and an ordinary expression reads each a few times.
+    /// The maximum character reads per match. Names have at most 255 characters, and a typical
+    /// expression reads each a few times.
     static final int MAX_READS = 20_000;
 
-    /// A brace that begins no repetition and no name of a class: plain text in PCRE, an error in Java.
+    /// A brace that starts neither a quantifier nor a character class name. It is a literal in PCRE
+    /// but a syntax error in Java.
     private static final Pattern LITERAL_BRACE =
             Pattern.compile("(?<!\\\\)(?<!\\\\[pPxNk])\\{(?!\\d+(?:,\\d*)?})");
 
@@ -30,7 +33,7 @@ public final class BoundedPattern {
         this.pattern = pattern;
     }
 
-    /// What is wrong with the expression, `null` if nothing is.
+    /// Returns an error message, or `null` if the expression is valid.
     public static @Nullable String validate(String expression) {
         if (expression.length() > MAX_LENGTH) {
             return "regular expression is too long: max %d characters, got %d"
@@ -47,17 +50,18 @@ public final class BoundedPattern {
         }
     }
 
-    /// An expression that is wrong is found nowhere; an empty one everywhere.
+    /// Compiles an expression. An invalid one matches nothing, and an empty one matches everything.
     public static BoundedPattern of(String expression) {
         return validate(expression) == null ? new BoundedPattern(compile(expression)) : NEVER_MATCHES;
     }
 
-    /// An expression that finds just this text.
+    /// Escapes a string so that it matches literally.
     public static String quote(String text) {
         return text.replaceAll("[^A-Za-z0-9_\\x80-\\x{10ffff}]", "\\\\$0");
     }
 
-    /// RabbitMQ's expressions are PCRE. What people write means the same in Java but for two things.
+    /// RabbitMQ uses PCRE. Common expressions mean the same in Java, except for literal braces and
+    /// POSIX classes, which are translated here.
     private static Pattern compile(String expression) {
         String java = LITERAL_BRACE.matcher(expression).replaceAll("\\\\{");
         java =

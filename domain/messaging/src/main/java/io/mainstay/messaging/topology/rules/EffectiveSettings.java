@@ -8,9 +8,11 @@ import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
 
-/// What arguments, policy and operator policy together ask of a queue. Of two limits the lower one counts, of other settings the operator's, then the
-/// argument, then the policy; for streams, and for what happens at the limit of a quorum queue, the policy goes before the argument. Values that are
-/// of no use count as missing.
+/// Merges a queue's arguments, policy and operator policy into its effective settings.
+///
+/// For limits, the lowest value wins. For other settings the precedence is operator policy,
+/// argument, policy. For streams, and for the overflow mode of quorum queues, the policy overrides
+/// the argument. Invalid values are treated as absent.
 public final class EffectiveSettings {
 
     private static final int MAX_PRIORITY = 255;
@@ -39,7 +41,7 @@ public final class EffectiveSettings {
         return new EffectiveSettings(type, arguments, policy, operator).settings();
     }
 
-    /// Where an exchange sends what no binding takes; empty: nowhere.
+    /// Returns an exchange's alternate exchange, or an empty string if it has none.
     public static String alternateExchange(FieldTable arguments, @Nullable PolicyView policy) {
         Object argument = arguments.get(ExchangeRules.ALTERNATE);
         Object value =
@@ -53,7 +55,7 @@ public final class EffectiveSettings {
         return type == Type.STREAM ? streamSettings() : queueSettings();
     }
 
-    /// Whatever else a policy for all queues asks, a stream does not take it.
+    /// A stream ignores all other settings of a policy that applies to all queues.
     private QueueSettings streamSettings() {
         return new QueueSettings(
                 QueueSettings.NONE,
@@ -103,7 +105,7 @@ public final class EffectiveSettings {
         return other == null ? lowest : Math.min(lowest, other);
     }
 
-    /// The lower one of the policies; the argument only where they say nothing.
+    /// Returns the lower value of the two policies, or the argument if neither sets the key.
     private long preferPolicy(String key) {
         long lowest = lower(Long.MAX_VALUE, nonNegative(policy, key));
         lowest = lower(lowest, nonNegative(operator, key));

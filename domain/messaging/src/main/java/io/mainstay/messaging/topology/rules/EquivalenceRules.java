@@ -10,12 +10,13 @@ import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
 
-/// Whether what is declared is what is there. The first difference is named.
+/// Checks that a redeclaration is equivalent to the existing exchange or queue, and reports the
+/// first difference.
 public final class EquivalenceRules {
 
     private EquivalenceRules() {}
 
-    /// `null` if they are equal.
+    /// Returns the rejection, or `null` if the exchanges are equivalent.
     public static @Nullable Rejected compare(ExchangeView current, DeclareExchange requested) {
         String resource = RabbitResourceNames.exchange(current.vhost(), current.name());
         Rejected rejection = compareField(resource, "type", current.type(), requested.type());
@@ -39,7 +40,8 @@ public final class EquivalenceRules {
         return rejection;
     }
 
-    /// `null` if they are equal. Only arguments that the queue's type knows are compared.
+    /// Returns the rejection, or `null` if the queues are equivalent. Only the arguments that the
+    /// queue's type supports are compared.
     public static @Nullable Rejected compare(QueueView current, DeclareQueue requested) {
         String resource = RabbitResourceNames.queue(current.vhost(), current.name());
         if (!current.owner().equals(requested.owner())) {
@@ -62,7 +64,7 @@ public final class EquivalenceRules {
         return rejection;
     }
 
-    /// RabbitMQ's sentence for a queue of another connection.
+    /// Returns RabbitMQ's error message for a queue that is exclusive to another connection.
     public static String lockedMessage(String vhost, String name) {
         return "cannot obtain exclusive access to locked "
                 + RabbitResourceNames.queue(vhost, name)

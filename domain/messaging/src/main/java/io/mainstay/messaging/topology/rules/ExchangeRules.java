@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 
-/// What may be declared as an exchange.
+/// Validates exchange declarations.
 public final class ExchangeRules {
 
     public static final String ALTERNATE = "alternate-exchange";
@@ -25,7 +25,7 @@ public final class ExchangeRules {
 
     private ExchangeRules() {}
 
-    /// How an exchange of that type routes, `null` if there is no such type.
+    /// Returns the routing algorithm of an exchange type, or `null` if the type is unknown.
     public static @Nullable Routing routing(String type, FieldTable arguments) {
         if (type.equals(DELAYED)) {
             return arguments.get(DELAYED_TYPE) instanceof String inner ? routingOfBasicType(inner) : null;
@@ -44,7 +44,7 @@ public final class ExchangeRules {
         };
     }
 
-    /// Where messages wait at a delayed exchange.
+    /// Creates the view of the internal queue that holds a delayed exchange's messages.
     public static QueueView delayQueue(
             long id, int group, String vhost, String exchange, boolean durable) {
         return new QueueView(
@@ -62,7 +62,7 @@ public final class ExchangeRules {
                 "");
     }
 
-    /// Whether the name is one of those that the broker keeps for itself.
+    /// Whether the name is reserved for the broker.
     public static boolean isReserved(String name) {
         return name.startsWith(RESERVED_PREFIX);
     }
@@ -72,7 +72,8 @@ public final class ExchangeRules {
                 Reason.ACCESS_REFUSED, "operation not permitted on the default exchange");
     }
 
-    /// Of a type that there is not, whether the exchange is there or not; `null` if the type is known.
+    /// Rejects an unknown type, whether or not the exchange exists. Returns `null` if the type is
+    /// known.
     public static @Nullable Rejected validateType(DeclareExchange request) {
         return request.type().equals(DELAYED) || routingOfBasicType(request.type()) != null
                 ? null
@@ -80,7 +81,7 @@ public final class ExchangeRules {
                         Reason.COMMAND_INVALID, "unknown exchange type '" + request.type() + "'");
     }
 
-    /// Of an exchange that is not there yet; `null` if nothing is wrong.
+    /// Validates the declaration of a new exchange. Returns `null` if it is valid.
     public static @Nullable Rejected validate(DeclareExchange request) {
         if (isReserved(request.name())) {
             return new Rejected(

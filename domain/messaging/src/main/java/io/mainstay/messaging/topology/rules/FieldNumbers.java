@@ -4,12 +4,13 @@ import io.mainstay.messaging.message.FieldValue;
 
 import org.jspecify.annotations.Nullable;
 
-/// Values of field tables compared as RabbitMQ does: by value, not by the type that a client happened to choose.
+/// Normalizes numeric field values so that they compare as in RabbitMQ: by value, regardless of the
+/// type that the client chose.
 public final class FieldNumbers {
 
     private FieldNumbers() {}
 
-    /// The whole number, or `null` if the value is of another type.
+    /// Returns the value as a `Long`, or `null` if it does not have an integer type.
     public static @Nullable Long integer(@Nullable Object value) {
         return switch (value) {
             case Byte number -> number.longValue();
@@ -23,7 +24,8 @@ public final class FieldNumbers {
         };
     }
 
-    /// Equal for values that count as equal: whole numbers as `Long`, others as `Double`, a time by its seconds.
+    /// Normalizes a value for `equals`: integers become `Long`, floats become `Double`, and a
+    /// timestamp becomes its seconds.
     public static Object comparable(Object value) {
         Long integer = integer(value);
         if (integer != null) {

@@ -10,12 +10,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Values of field tables in the words of RabbitMQ's errors, which clients and their tests read.
+/// Formats field values as RabbitMQ's error messages do. Clients and their tests depend on this
+/// format.
 final class FieldValueFormatter {
 
     private FieldValueFormatter() {}
 
-    /// A value by itself, text without quotes.
+    /// Formats a plain value; strings are not quoted.
     static String format(Object value) {
         Object normalized = FieldNumbers.comparable(value);
         return switch (normalized) {
@@ -26,7 +27,7 @@ final class FieldValueFormatter {
         };
     }
 
-    /// A value as a term, text with quotes.
+    /// Formats a value as an Erlang term; strings are quoted.
     static String formatAsTerm(Object value) {
         return switch (value) {
             case String text -> "<<\"" + text + "\">>";
@@ -36,7 +37,7 @@ final class FieldValueFormatter {
         };
     }
 
-    /// How an argument is quoted when one side has it and the other has not.
+    /// Describes an argument that only one side of a comparison has.
     static String describe(@Nullable Object value) {
         return value == null
                 ? "none"

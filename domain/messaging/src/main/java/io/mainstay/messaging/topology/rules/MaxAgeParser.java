@@ -2,17 +2,18 @@ package io.mainstay.messaging.topology.rules;
 
 import org.jspecify.annotations.Nullable;
 
-/// The age in the argument `x-max-age`: a number above 0 and a unit, `Y`, `M` (30 days), `D`, `h`, `m` or `s`.
+/// Parses the `x-max-age` argument: a positive number followed by a unit, `Y`, `M` (30 days), `D`,
+/// `h`, `m` or `s`.
 final class MaxAgeParser {
 
     private static final int MAX_DIGITS = 9;
 
-    /// Longer than anything is kept, and a time can be added to it.
+    /// Longer than any real retention, yet small enough to add to a timestamp without overflow.
     private static final long MAX_MS = Long.MAX_VALUE / 4;
 
     private MaxAgeParser() {}
 
-    /// In milliseconds, `null` if it is none.
+    /// Returns the age in milliseconds, or `null` if the string is not a valid age.
     static @Nullable Long parseMs(String text) {
         int digits = 0;
         while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {

@@ -11,8 +11,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/// The policies of one virtual host, or its operator policies. For each queue or exchange one is in effect: the one with the highest priority (of equals the
-/// one whose name comes first) whose pattern is found in the name. One that speaks of what a type of queue does not know is not for that type. Immutable.
+/// Selects the effective policy for a queue or exchange from a virtual host's policies, or from its
+/// operator policies.
+///
+/// Among the policies whose pattern matches the name, the highest priority wins; ties go to the
+/// first policy name. A policy does not apply to a queue type that does not support one of its
+/// keys. Immutable.
 public final class PolicyMatcher {
 
     private static final String NO_POLICY = "Policies do not apply to the queue of a delayed exchange";

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What may stand in a policy. Asked before a command is proposed, see [QueueRules].
+/// Validates policy definitions. Runs before a command is proposed; see [QueueRules].
 public final class PolicyRules {
 
     private static final Set<String> APPLY_TO =
             Set.of("all", "exchanges", "queues", "classic_queues", "quorum_queues", "streams");
 
-    /// Key, check, and what a value that fails it is not.
+    /// The validator of each policy key, and the description that its error message uses.
     private static final Map<String, Setting> SETTINGS = new HashMap<>();
 
     private static final Set<String> OPERATOR_KEYS =
@@ -75,8 +75,8 @@ public final class PolicyRules {
                 "queue-leader-locator",
                 ArgumentValidators.oneOf("", "client-local", "balanced", "random", "least-leaders"),
                 "queue leader locator value");
-        // Without effect here, as a cluster replicates everything: kept, so that what is there can
-        // be imported.
+        // These keys have no effect, because a cluster replicates everything. They are accepted so
+        // that existing definitions can be imported.
         List.of(
                         "queue-master-locator",
                         "member-placement-tag",
@@ -102,7 +102,7 @@ public final class PolicyRules {
 
     private record Setting(QueueArgument.Validator validator, String description) {}
 
-    /// `null` if nothing is wrong.
+    /// Returns the rejection, or `null` if the policy is valid.
     public static @Nullable Rejected validate(PutPolicy policy) {
         String error = findError(policy);
         return error == null ? null : new Rejected(Reason.PRECONDITION_FAILED, error);

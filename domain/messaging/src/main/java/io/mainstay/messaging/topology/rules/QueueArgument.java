@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The arguments of `queue.declare` that RabbitMQ knows: which type of queue takes them, and what
-/// they may be. An argument that a type does not take is refused if another type takes it; names
-/// that no type knows are kept and mean nothing.
+/// A `queue.declare` argument that RabbitMQ supports, with its queue types and valid values. An
+/// argument that only other queue types support is rejected. An argument that no type supports is
+/// stored and ignored.
 ///
-/// @param types that take it
-/// @param validator of the value
+/// @param types the queue types that support the argument
+/// @param validator validates the value
 public record QueueArgument(String name, Set<Type> types, Validator validator) {
 
     public static final String TYPE = "x-queue-type";
@@ -30,7 +30,8 @@ public record QueueArgument(String name, Set<Type> types, Validator validator) {
     private static final Set<Type> QUORUM = EnumSet.of(Type.QUORUM);
     private static final Set<Type> STREAM = EnumSet.of(Type.STREAM);
 
-    /// RabbitMQ has a list for each type; in that of quorum queues these come first, in this order.
+    /// RabbitMQ has one argument list per queue type. The list for quorum queues starts with these,
+    /// in this order.
     private static final List<String> QUORUM_ORDER =
             List.of(
                     "x-dead-letter-exchange",
@@ -71,13 +72,14 @@ public record QueueArgument(String name, Set<Type> types, Validator validator) {
                 NO_STREAM,
                 ArgumentValidators.oneOf(
                         "invalid_overflow", "drop-head", "reject-publish", "reject-publish-dlx"));
-        // Means nothing for a stream, which takes it all the same.
+        // Streams accept this argument but ignore it.
         register("x-queue-mode", EnumSet.of(Type.CLASSIC, Type.STREAM), ArgumentValidators::mode);
         register("x-queue-version", CLASSIC, ArgumentValidators::version);
         register("x-single-active-consumer", NO_STREAM, ArgumentValidators::bool);
         register(TYPE, ALL, ArgumentValidators::acceptAny);
         register("x-queue-master-locator", CLASSIC, ArgumentValidators::acceptAny);
-        // Since 4.3 for quorum queues only, before for all; a reader of a stream has time.
+        // RabbitMQ limits this to quorum queues since 4.3; earlier versions accept it for all
+        // types. Stream consumers never time out.
         register("x-consumer-timeout", ALL, ArgumentValidators::notNegative);
         register("x-consumer-disconnected-timeout", QUORUM, ArgumentValidators::notNegative);
         register("x-quorum-initial-group-size", QUORUM, ArgumentValidators::positive);
@@ -90,7 +92,7 @@ public record QueueArgument(String name, Set<Type> types, Validator validator) {
         register("x-stream-max-segment-size-bytes", STREAM, ArgumentValidators::notNegative);
         register("x-stream-filter-size-bytes", STREAM, ArgumentValidators::notNegative);
         register("x-initial-cluster-size", STREAM, ArgumentValidators::positive);
-        // Ours: RabbitMQ keeps them and thinks nothing of them.
+        // Mainstay extensions. RabbitMQ stores these arguments and ignores them.
         register(TopicArgument.NAME, STREAM, ArgumentValidators::string);
         register(ReplicaCountRules.ARGUMENT, ALL, ArgumentValidators::positive);
         register(
@@ -111,7 +113,8 @@ public record QueueArgument(String name, Set<Type> types, Validator validator) {
         BY_NAME.put(name, new QueueArgument(name, types, validator));
     }
 
-    /// Looks at the value of an argument; says what is wrong in RabbitMQ's words, `null` if nothing is.
+    /// Validates an argument's value. Returns the error in RabbitMQ's wording, or `null` if the
+    /// value is valid.
     @FunctionalInterface
     public interface Validator {
         @Nullable String validate(Object value, FieldTable arguments);
@@ -121,7 +124,8 @@ public record QueueArgument(String name, Set<Type> types, Validator validator) {
         return BY_NAME.get(name);
     }
 
-    /// Names of those that a type of queue takes, in the order in which RabbitMQ compares them.
+    /// Returns the names of the arguments that a queue type supports, in the order in which
+    /// RabbitMQ compares them.
     static List<String> supportedNames(Type type) {
         return SUPPORTED_BY_TYPE.getOrDefault(type, List.of());
     }
@@ -136,13 +140,13 @@ public record QueueArgument(String name, Set<Type> types, Validator validator) {
         return Stream.concat(first.stream(), others).toList();
     }
 
-    /// What a queue is declared as, `classic` if nothing is said.
+    /// Returns the declared type name, or `classic` if none is given.
     static Object typeName(FieldTable arguments) {
         Object name = arguments.get(TYPE);
         return name == null || name.equals("") || name.equals("undefined") ? "classic" : name;
     }
 
-    /// The type that is declared, `null` if there is no such type.
+    /// Returns the declared type, or `null` if the type is unknown.
     public static @Nullable Type type(FieldTable arguments) {
         return switch (String.valueOf(typeName(arguments))) {
             case "classic" -> Type.CLASSIC;
@@ -152,7 +156,7 @@ public record QueueArgument(String name, Set<Type> types, Validator validator) {
         };
     }
 
-    /// What is wrong with sizes of a stream, where RabbitMQ has a sentence of its own.
+    /// Validates the stream sizes for which RabbitMQ has dedicated error messages.
     static @Nullable String validateStreamSizes(FieldTable arguments) {
         Long segment = FieldNumbers.integer(arguments.get("x-stream-max-segment-size-bytes"));
         if (segment != null && segment > MAX_STREAM_SEGMENT_BYTES) {

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.Locale;
 import java.util.Map;
 
-/// What may be declared as a queue, whatever is there.
+/// Validates queue declarations, independently of the current topology.
 ///
-/// Asked before a command is proposed and never when it is applied: what is in the log stays accepted when a later version is stricter.
+/// These rules run before a command is proposed, never when it is applied. A command in the log
+/// therefore stays valid if a later version is stricter.
 public final class QueueRules {
 
     private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
@@ -28,7 +29,8 @@ public final class QueueRules {
         return request.durable() && request.owner().isEmpty();
     }
 
-    /// With the type that the virtual host gives queues whose client names none. Such a client means whatever is there.
+    /// Adds the virtual host's default queue type to a declaration that has no type. If the queue
+    /// already exists, its type is used instead.
     public static DeclareQueue withDefaultType(DeclareQueue request, @Nullable VhostView vhost) {
         if (vhost == null
                 || vhost.profile().defaultQueueType() == null
@@ -42,7 +44,7 @@ public final class QueueRules {
                 : request.with(QueueArgument.TYPE, type.name().toLowerCase(Locale.ROOT));
     }
 
-    /// `null` if nothing is wrong.
+    /// Returns the rejection, or `null` if the declaration is valid.
     public static @Nullable Rejected validate(DeclareQueue request) {
         String resource = RabbitResourceNames.queue(request.vhost(), request.name());
         FieldTable arguments = request.arguments();

@@ -1,6 +1,6 @@
 package io.mainstay.messaging.topology.rules;
 
-/// Resources as RabbitMQ names them in its sentences.
+/// Formats queue and exchange names as they appear in RabbitMQ's error messages.
 public final class RabbitResourceNames {
 
     private RabbitResourceNames() {}

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// How many copies of a durable queue its arguments ask for, or else the policy that is in effect for it when it is declared, and where the only one is to be.
+/// Determines whether a durable queue gets a single replica, and where that replica is placed. The
+/// queue's arguments decide, or else the policy that is effective when it is declared.
 public final class ReplicaCountRules {
 
     static final String ARGUMENT = "x-copies";
@@ -20,7 +21,7 @@ public final class ReplicaCountRules {
     private static final String LOCATOR = "queue-leader-locator";
     private static final String CLIENT_LOCAL = "client-local";
 
-    /// What RabbitMQ calls the same, by type of queue: argument and key of policies.
+    /// RabbitMQ's names for the replica count, by queue type: the argument, then the policy key.
     private static final Map<Type, List<String>> RABBITMQ_ALIASES =
             Map.of(
                     Type.QUORUM, List.of("x-quorum-initial-group-size", "target-group-size"),
@@ -31,7 +32,7 @@ public final class ReplicaCountRules {
 
     private ReplicaCountRules() {}
 
-    /// Whether the queue is to have one copy only.
+    /// Whether the queue should have only one replica.
     public static boolean isSingleReplica(DeclareQueue request, VhostView vhost) {
         Type type = QueueArgument.type(request.arguments());
         if (type == null || !QueueRules.isDurable(request)) {
@@ -53,7 +54,8 @@ public final class ReplicaCountRules {
         return number != null && number == 1;
     }
 
-    /// Whether the only copy is to be at the node that is asked for the queue, rather than where there are fewest.
+    /// Whether the single replica belongs on the node that received the declaration, rather than on
+    /// the node with the fewest such queues.
     public static boolean isClientLocal(DeclareQueue request, VhostView vhost) {
         Type type = QueueArgument.type(request.arguments());
         Object locator = request.arguments().get("x-" + LOCATOR);
@@ -64,7 +66,8 @@ public final class ReplicaCountRules {
         return locator == null || locator.equals(CLIENT_LOCAL);
     }
 
-    /// Most virtual hosts have no policy that speaks of it: then no pattern is looked at.
+    /// Skips pattern matching if no policy has a placement key, which is the case in most virtual
+    /// hosts.
     private static @Nullable PolicyView effectivePolicy(VhostView vhost, String name, Type type) {
         List<PolicyView> all = vhost.policies().stream().filter(candidate -> !candidate.operator()).toList();
         boolean relevant =

@@ -4,25 +4,27 @@ import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 
 import org.jspecify.annotations.Nullable;
 
-/// The argument of a stream that shows a topic. Its name is the topic's, so that permissions for a name mean one thing: `orders` for all of the topic `orders`, `orders-2` for its
-/// partition 2.
+/// The `x-topic` argument of a topic-backed stream. The stream must be named after its topic, so
+/// that a permission for a name is unambiguous: `orders` is the whole topic `orders`, and
+/// `orders-2` is its partition 2.
 public final class TopicArgument {
 
     public static final String NAME = "x-topic";
 
-    /// Topics belong to no virtual host; who may use this one may use them.
+    /// Topics belong to no virtual host. Access to this one grants access to them.
     private static final String VHOST = "/";
 
     private static final int MAX_DIGITS = 5;
 
     private TopicArgument() {}
 
-    /// The partition that a stream of a topic shows; -1: all of them.
+    /// Returns the partition that a topic-backed stream exposes, or -1 for all partitions.
     public static int partition(String stream, String topic) {
         return stream.equals(topic) ? -1 : Integer.parseInt(stream.substring(topic.length() + 1));
     }
 
-    /// What is wrong with a stream that is to show a topic; `null` if nothing is.
+    /// Validates the declaration of a topic-backed stream. Returns an error message, or `null` if
+    /// it is valid.
     static @Nullable String validate(DeclareQueue request) {
         Object topic = request.arguments().get(NAME);
         if (topic == null) {

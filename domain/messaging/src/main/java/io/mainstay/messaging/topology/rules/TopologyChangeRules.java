@@ -29,12 +29,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 
-/// What is refused whatever is there: sizes, arguments, patterns. Asked before a command is proposed.
+/// Validates the parts of a change that do not depend on the current topology: sizes, arguments and
+/// patterns. Runs before a command is proposed.
 public final class TopologyChangeRules {
 
     private TopologyChangeRules() {}
 
-    /// `null` if nothing is wrong.
+    /// Returns the rejection, or `null` if the change is valid.
     public static @Nullable Rejected validate(TopologyChange change) {
         String error = findError(change);
         if (error != null) {
@@ -116,7 +117,7 @@ public final class TopologyChangeRules {
 
     private static @Nullable String validateNames(String... names) {
         for (String name : names) {
-            // No character of UTF-8 takes more than three bytes for each char.
+            // UTF-8 needs at most three bytes per Java char.
             if (name.length() * 3 > TopologyLimits.MAX_NAME_BYTES) {
                 int bytes = name.getBytes(StandardCharsets.UTF_8).length;
                 if (bytes > TopologyLimits.MAX_NAME_BYTES) {

@@ -1,4 +1,5 @@
-/// What may be declared, and RabbitMQ's sentences for what may not: pure functions of what a client asked for. Start with [QueueRules].
+/// Validates declarations and builds RabbitMQ's error messages for invalid ones. The rules are pure
+/// functions of the client's request. Start with [QueueRules].
 @NullMarked
 package io.mainstay.messaging.topology.rules;
 

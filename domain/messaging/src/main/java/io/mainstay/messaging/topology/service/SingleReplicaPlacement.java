@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Where durable queues lie that are to have one copy.
+/// Chooses the node for a durable queue with a single replica.
 ///
-/// @param localNode raft id of this node
-/// @param reachableNodes raft ids of the other nodes that can be reached
+/// @param localNode this node's raft id
+/// @param reachableNodes supplies the raft ids of the other reachable nodes
 record SingleReplicaPlacement(int localNode, Supplier<Set<Integer>> reachableNodes) {
 
-    /// The node for the queue; `null` if it is to have more copies, or is there.
+    /// Returns the node for the queue, or `null` if the queue is replicated or already exists.
     @Nullable Integer chooseNode(DeclareQueue request, TopologyView view) {
         VhostView vhost = view.vhost(request.vhost());
         if (vhost == null || vhost.queue(request.name()) != null || !ReplicaCountRules.isSingleReplica(request, vhost)) {

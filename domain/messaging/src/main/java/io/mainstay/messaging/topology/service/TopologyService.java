@@ -33,13 +33,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// [Topology] over the machine in `meta`.
+/// Implements [Topology] on the state machine in `meta`.
 public final class TopologyService implements Topology {
 
-    /// Connections whose queues are tried again when another connection ends.
+    /// The maximum number of failed exclusive-queue cleanups that are retried each time a
+    /// connection closes.
     private static final int MAX_RETRIES = 16;
 
-    /// Of declarations that wait for the log.
+    /// Bounds the declarations that wait to be written to the log.
     private static final long MAX_PENDING_BYTES = 64L << 20;
 
     private final TopologyMachine machine;
@@ -48,14 +49,14 @@ public final class TopologyService implements Topology {
     private final int node;
     private volatile SingleReplicaPlacement placement;
 
-    /// Connections that have asked for an exclusive queue.
+    /// The connections that have declared an exclusive queue.
     private final Set<String> owners = ConcurrentHashMap.newKeySet();
 
-    /// Connections that are gone and whose queues could not be deleted.
+    /// The closed connections whose queues could not be deleted.
     private final Set<String> pendingCleanup = ConcurrentHashMap.newKeySet();
 
-    /// @param meta the group that runs `machine`
-    /// @param node raft id of this node
+    /// @param meta the raft group that runs `machine`
+    /// @param node this node's raft id
     public TopologyService(RaftGroup meta, int node, TopologyMachine machine) {
         this.meta = meta;
         this.commands =
@@ -65,21 +66,22 @@ public final class TopologyService implements Topology {
         this.machine = machine;
     }
 
-    /// Queues with one copy may lie on other nodes from here on.
+    /// Allows single-replica queues to be placed on other nodes from now on.
     ///
-    /// @param reachableNodes raft ids of those that can be reached
+    /// @param reachableNodes supplies the raft ids of the reachable nodes
     public void enableClusterPlacement(Supplier<Set<Integer>> reachableNodes) {
         placement = new SingleReplicaPlacement(node, reachableNodes);
     }
 
-    /// Deletes what was not to outlive the last run of this node. Before clients are let in.
+    /// Deletes the exclusive and non-durable resources of this node's previous run. Call it before
+    /// accepting clients.
     public CompletableFuture<TopologyOutcome> boot() {
         return boot(true);
     }
 
-    /// As the other method, in a cluster.
+    /// Like [#boot()], for a node in a cluster.
     ///
-    /// @param alone whether no other node is there
+    /// @param alone whether no other node is reachable
     public CompletableFuture<TopologyOutcome> boot(boolean alone) {
         return propose(new Boot(node, alone), true);
     }
@@ -118,7 +120,8 @@ public final class TopologyService implements Topology {
         return readable;
     }
 
-    /// RabbitMQ compares with the queue that is there, and looks at the arguments of a new one only.
+    /// RabbitMQ validates the arguments only of a new queue. For an existing queue it checks
+    /// equivalence instead.
     private TopologyOutcome compareWithExisting(TopologyChange change, Rejected rejection) {
         if (change instanceof DeclareQueue request) {
             VhostView vhost = view().vhost(request.vhost());

@@ -1,4 +1,5 @@
-/// What heads call. Start with [TopologyService].
+/// Implements the topology API: validates changes and proposes them to `meta`. Start with
+/// [TopologyService].
 @NullMarked
 package io.mainstay.messaging.topology.service;
 

@@ -13,7 +13,7 @@ import io.mainstay.messaging.topology.rules.RabbitResourceNames;
 import io.mainstay.messaging.topology.rules.BindingPropertiesKey;
 import io.mainstay.messaging.topology.rules.TopologyLimits;
 
-/// What binding and unbinding does.
+/// Applies bind and unbind requests to the topology state.
 final class BindingChangeHandler {
 
     private final TopologyState state;

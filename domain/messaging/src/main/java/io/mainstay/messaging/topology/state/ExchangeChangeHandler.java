@@ -16,7 +16,7 @@ import io.mainstay.messaging.topology.rules.TopologyLimits;
 
 import java.util.function.Supplier;
 
-/// What declarations and deletions of exchanges do.
+/// Applies exchange declarations and deletions to the topology state.
 final class ExchangeChangeHandler {
 
     private final TopologyState state;

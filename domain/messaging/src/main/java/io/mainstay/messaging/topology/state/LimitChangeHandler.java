@@ -11,7 +11,8 @@ import io.mainstay.messaging.topology.rules.TopologyLimits;
 
 import java.util.EnumMap;
 
-/// What changes of limits do. Queues are counted here when one is declared, connections and channels where they are opened.
+/// Applies changes of virtual host limits and user limits. The state machine enforces the queue
+/// limit on declaration; connection and channel limits are enforced where those are opened.
 final class LimitChangeHandler {
 
     private final TopologyState state;
@@ -36,7 +37,7 @@ final class LimitChangeHandler {
                 : Done.CHANGED;
     }
 
-    /// That the user exists is not asked: users belong to another domain.
+    /// Does not check that the user exists, because users belong to another domain.
     TopologyOutcome put(PutUserLimit request) {
         EnumMap<UserLimit, Long> limits = state.userLimits.get(request.user());
         if (limits == null) {

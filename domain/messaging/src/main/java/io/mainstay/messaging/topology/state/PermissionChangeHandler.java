@@ -14,7 +14,8 @@ import io.mainstay.messaging.topology.state.TopologyState.TopicPermissionKey;
 
 import java.util.TreeMap;
 
-/// What changes of permissions do. That the user exists is not asked: users belong to another domain.
+/// Applies permission changes to the topology state. Does not check that the user exists, because
+/// users belong to another domain.
 final class PermissionChangeHandler {
 
     private final TopologyState state;

@@ -18,7 +18,7 @@ import io.mainstay.messaging.topology.rules.TopologyLimits;
 
 import java.util.function.Supplier;
 
-/// What declarations and deletions of queues do.
+/// Applies queue declarations and deletions to the topology state.
 final class QueueChangeHandler {
 
     private final TopologyState state;
@@ -29,7 +29,7 @@ final class QueueChangeHandler {
         this.slots = slots;
     }
 
-    /// @param node where a queue lies that does not outlive it
+    /// @param node hosts the queue if it is exclusive or non-durable
     TopologyOutcome declare(long offset, int node, DeclareQueue request) {
         int group =
                 QueueRules.isDurable(request)
@@ -38,7 +38,7 @@ final class QueueChangeHandler {
         return declareInGroup(group, offset, request);
     }
 
-    /// @param node where the only copy lies
+    /// @param node hosts the only replica
     TopologyOutcome declareSingleReplica(long offset, int node, DeclareQueue request) {
         return declareInGroup(GroupKind.SINGLE.id(node), offset, request);
     }

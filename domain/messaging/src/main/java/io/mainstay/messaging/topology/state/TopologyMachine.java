@@ -46,10 +46,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
-/// Virtual hosts, exchanges, queues, bindings, permissions and policies in `meta`.
+/// The state machine in `meta` that stores virtual hosts, exchanges, queues, bindings, permissions
+/// and policies.
 ///
-/// Owned by the apply thread of `meta`; [#view] may be called by anybody. A view shares everything with the one before it but what was changed: publishing
-/// costs some references for each virtual host that changed, whatever is in it.
+/// Owned by the apply thread of `meta`; [#view] may be called from any thread. A view shares all
+/// unchanged structure with the previous one. Publishing a view therefore costs a few references
+/// per changed virtual host, regardless of its size.
 public final class TopologyMachine implements StateMachine<TopologyCommand, TopologyOutcome> {
 
     private final TopologyState state = new TopologyState();
@@ -66,22 +68,23 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     private boolean changed;
     private volatile TopologyView view;
 
-    /// @param slots which raft group a new durable queue is put into, and what waits at a new delayed exchange: state of `meta`, as it is at the command that
-    ///     is being applied
+    /// @param slots chooses the raft group of a new durable queue or delay queue; it is state of
+    ///     `meta`, as of the command being applied
     public TopologyMachine(Supplier<SlotMap> slots) {
         this.exchanges = new ExchangeChangeHandler(state, slots);
         this.queues = new QueueChangeHandler(state, slots);
         this.view = newView();
     }
 
-    /// Hears of each view that is another one than before, on the apply thread. Not of the present one.
+    /// Notified on the apply thread of each new view, but not of the view that is current at
+    /// registration.
     @FunctionalInterface
     public interface Watcher {
 
-        /// Readers will see it next: what must be there for them is to be begun.
+        /// Called before readers can see the view, to start whatever they will depend on.
         default void beforeVisible(TopologyView next) {}
 
-        /// Readers see it.
+        /// Called once readers can see the view.
         void onVisible(TopologyView current);
     }
 
@@ -144,7 +147,7 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
         };
     }
 
-    /// Notes that the virtual host needs another view.
+    /// Marks the virtual host's view as stale if the outcome is a change.
     private TopologyOutcome markChanged(String vhost, TopologyOutcome outcome) {
         if (outcome instanceof Done done && done.changed()) {
             state.changedVhosts.add(vhost);
@@ -206,7 +209,7 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
         return TopologySnapshotCodec.VERSION;
     }
 
-    /// FNV-1a of the snapshot.
+    /// Returns the FNV-1a hash of the snapshot.
     @Override
     public long digest() {
         long[] digest = {0xcbf29ce484222325L};

@@ -6,7 +6,8 @@ import io.mainstay.messaging.topology.view.PersistentMap;
 import java.util.List;
 import java.util.TreeMap;
 
-/// All queues by incarnation, and the exclusive ones by owner. Says the same as the virtual hosts, for those who know no name.
+/// Indexes all queues by id, and exclusive queues by owner. Mirrors the virtual hosts' queues, for
+/// lookups without a name.
 final class TopologyQueueIndex {
 
     private PersistentMap<Long, QueueView> byId = PersistentMap.empty();
@@ -43,7 +44,7 @@ final class TopologyQueueIndex {
         return byId.size();
     }
 
-    /// In the order of declaration.
+    /// Returns a connection's exclusive queues in declaration order.
     List<QueueView> ownedBy(String owner) {
         TreeMap<Long, QueueView> owned = byOwner.get(owner);
         return owned == null ? List.of() : List.copyOf(owned.values());

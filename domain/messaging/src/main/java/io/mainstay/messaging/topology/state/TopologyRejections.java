@@ -3,7 +3,7 @@ package io.mainstay.messaging.topology.state;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 
-/// Refusals that several changes give.
+/// Builds the rejections that several kinds of topology change share.
 final class TopologyRejections {
 
     private TopologyRejections() {}
@@ -12,12 +12,12 @@ final class TopologyRejections {
         return new Rejected(Reason.NOT_FOUND, "vhost '" + name + "' not found");
     }
 
-    /// @param resource as RabbitMQ names it: `queue 'q' in vhost '/'`
+    /// @param resource in RabbitMQ's format: `queue 'q' in vhost '/'`
     static Rejected notFound(String resource) {
         return new Rejected(Reason.NOT_FOUND, "no " + resource);
     }
 
-    /// A limit that somebody set.
+    /// Rejects a queue that exceeds the limit configured for its virtual host.
     static Rejected vhostQueueLimitReached(String vhost, String queue, long max) {
         return new Rejected(
                 Reason.PRECONDITION_FAILED,

@@ -29,24 +29,29 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/// The bytes of a snapshot, version 4, in the fields of [TopologyFieldWriter]; each list has its count in front.
+/// Writes and reads topology snapshots. Version 4 has this layout, in the field encoding of
+/// [TopologyFieldWriter]. Each list is prefixed with its count.
 ///
 /// ```
 /// revision, last queue id
 /// virtual hosts by name:   name, description, last binding number
-///   policies by name:      name, pattern, apply-to, priority, definition; likewise operator policies
-///   exchanges by name:     name, type, durable, auto-delete, internal, arguments, of a delayed one also id and raft group of its queue
-///   queues by name:        id, raft group, name, type (0 classic, 1 quorum, 2 stream), durable, auto-delete, owner, arguments
+///   policies by name:      name, pattern, apply-to, priority, definition;
+///                          then operator policies in the same layout
+///   exchanges by name:     name, type, durable, auto-delete, internal, arguments;
+///                          if delayed, also the id and raft group of its queue
+///   queues by name:        id, raft group, name, type (0 classic, 1 quorum, 2 stream),
+///                          durable, auto-delete, owner, arguments
 ///   bindings by number:    number, source, destination, to exchange, routing key, arguments
 /// permissions:             user, vhost, configure, write, read
 /// topic permissions:       user, vhost, exchange, write, read
-/// limits of virtual hosts: vhost, limit's word, number
-/// limits of users:         user, limit's word, number
+/// virtual host limits:     vhost, limit name, value
+/// user limits:             user, limit name, value
 /// incarnations above 0:    vhost, number
-/// tags and default types:  vhost, tags, type (0 none, else as of queues and 1 more); of virtual hosts that have any
+/// tags and default types:  vhost, tags, type (0 none, otherwise the queue type code + 1);
+///                          only for virtual hosts that have either
 /// ```
-/// Version 1 has no limits; it and version 2 have no incarnations; before version 4 a virtual host had neither tags nor a default type.
-/// What policies make of queues and exchanges is derived anew.
+/// Version 1 has no limits, versions 1 and 2 have no incarnations, and versions 1 to 3 have no tags
+/// or default types. The effects of policies on queues and exchanges are recomputed on restore.
 final class TopologySnapshotCodec {
 
     static final int VERSION = 4;
@@ -55,7 +60,7 @@ final class TopologySnapshotCodec {
     private static final int WITHOUT_INCARNATIONS = 2;
     private static final int WITHOUT_LIMITS = 1;
 
-    /// The sink gets pieces of about this size.
+    /// The approximate size of the chunks written to the sink.
     private static final int CHUNK_BYTES = 64 << 10;
 
     private final TopologyFieldWriter out = new TopologyFieldWriter(CHUNK_BYTES + 1024);
@@ -236,7 +241,7 @@ final class TopologySnapshotCodec {
         };
     }
 
-    /// Replaces the state.
+    /// Replaces the state with the snapshot's content.
     static void read(int version, ByteBuffer section, TopologyState state) {
         Check.that(
                 version >= WITHOUT_LIMITS && version <= VERSION,

@@ -14,13 +14,13 @@ import java.util.EnumMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Everything that a snapshot holds.
+/// The mutable state of the topology: everything that a snapshot contains.
 final class TopologyState {
 
-    /// The virtual host that is there from the start.
+    /// The virtual host that exists initially.
     static final String DEFAULT_VHOST = "/";
 
-    /// Queues that one entry of the log may make before their ids outrun its offset.
+    /// One log entry can create 2^16 queues before their ids run ahead of its offset.
     private static final int QUEUE_ID_BITS_PER_ENTRY = 16;
 
     final TreeMap<String, VhostState> vhosts = new TreeMap<>();
@@ -28,21 +28,21 @@ final class TopologyState {
     final TreeMap<PermissionKey, PermissionView> permissions = new TreeMap<>();
     final TreeMap<TopicPermissionKey, TopicPermissionView> topicPermissions = new TreeMap<>();
 
-    /// Never an empty map among them.
+    /// Never contains an empty map.
     final TreeMap<String, EnumMap<UserLimit, Long>> userLimits = new TreeMap<>();
 
-    /// Raft offset of the last change.
+    /// The raft offset of the last change.
     long revision;
 
     long lastQueueId;
 
-    /// Virtual hosts whose view is not what they are; derived.
+    /// The virtual hosts whose view is stale. Derived state.
     final TreeSet<String> changedVhosts = new TreeSet<>();
 
-    /// Whether the view of permissions is old; derived.
+    /// Whether the view of permissions is stale. Derived state.
     boolean permissionsChanged;
 
-    /// Whether the view of limits of users is old; derived.
+    /// Whether the view of user limits is stale. Derived state.
     boolean userLimitsChanged;
 
     TopologyState() {
@@ -64,9 +64,9 @@ final class TopologyState {
         return vhosts.get(name);
     }
 
-    /// With the exchanges that are in each.
+    /// Adds a virtual host with the predeclared exchanges.
     ///
-    /// @param offset of the entry that makes it
+    /// @param offset the offset of the log entry that creates it
     void addVhost(String name, VhostProfile profile, long offset) {
         VhostState vhost = newVhost(name, profile);
         vhost.incarnation(offset);
@@ -79,7 +79,7 @@ final class TopologyState {
         predeclare(vhost, "amq.topic", "topic", Routing.TOPIC, false);
     }
 
-    /// Without any exchange.
+    /// Adds a virtual host without any exchange.
     VhostState newVhost(String name, VhostProfile profile) {
         VhostState vhost = new VhostState(name, profile, queues);
         vhosts.put(name, vhost);
@@ -104,9 +104,9 @@ final class TopologyState {
                         ""));
     }
 
-    /// A number that no queue had before.
+    /// Returns an id that no queue has had before.
     ///
-    /// @param offset of the entry that declares it
+    /// @param offset the offset of the log entry that declares the queue
     long newQueueId(long offset) {
         lastQueueId = Math.max(lastQueueId + 1, offset << QUEUE_ID_BITS_PER_ENTRY);
         return lastQueueId;

@@ -13,7 +13,8 @@ import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.topology.rules.TopologyLimits;
 import io.mainstay.messaging.topology.view.RoutedExchange;
 
-/// What changes of virtual hosts and their policies do, and what a start does to all of them.
+/// Applies changes of virtual hosts and their policies, and the cleanup of all virtual hosts when a
+/// node starts.
 final class VhostChangeHandler {
 
     private final TopologyState state;
@@ -89,7 +90,7 @@ final class VhostChangeHandler {
         return Done.CHANGED;
     }
 
-    /// Connections are gone, and what was not to outlive the broker too.
+    /// Deletes the resources that do not survive a restart: exclusive and non-durable ones.
     TopologyOutcome boot(int node, boolean alone) {
         boolean changed = false;
         for (VhostState vhost : state.vhosts.values()) {
@@ -115,7 +116,8 @@ final class VhostChangeHandler {
         return changed ? Done.CHANGED : Done.UNCHANGED;
     }
 
-    /// Whether a queue that does not outlive its node lies on another one. Earlier releases, which knew one node only, put it among others.
+    /// Whether an exclusive or non-durable queue is hosted on another node. Earlier single-node
+    /// releases stored such queues in the same raft groups as other queues.
     private static boolean isOnAnotherNode(QueueView queue, int node) {
         return GroupKind.SCRATCH.has(queue.group()) && queue.group() != GroupKind.SCRATCH.id(node);
     }

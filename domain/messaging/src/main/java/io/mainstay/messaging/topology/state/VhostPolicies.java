@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.TreeMap;
 
-/// Policies and operator policies of one virtual host, by name, and what they make of its queues and exchanges.
+/// Stores the policies and operator policies of one virtual host by name, and applies them to its
+/// queues and exchanges.
 ///
-/// What is in effect is derived and stands in no snapshot: members that compile patterns differently would still agree on the state.
+/// The effective settings are derived and are not in snapshots. Replicas therefore agree on the
+/// state even if they compile patterns differently.
 final class VhostPolicies {
 
     private final TreeMap<String, PolicyView> userPolicies = new TreeMap<>();
@@ -56,7 +58,7 @@ final class VhostPolicies {
         operatorMatcher = PolicyMatcher.of(operatorPolicies.values());
     }
 
-    /// The exchange as it is under these policies.
+    /// Returns the exchange with its effective policy applied.
     ExchangeView applyTo(ExchangeView x) {
         PolicyView policy = userMatcher.matchExchange(x.name());
         return new ExchangeView(
@@ -73,7 +75,7 @@ final class VhostPolicies {
                 nameOf(policy));
     }
 
-    /// The queue as it is under these policies.
+    /// Returns the queue with its effective policies applied.
     QueueView applyTo(QueueView q) {
         PolicyView policy = userMatcher.matchQueue(q.name(), q.type());
         PolicyView operator = operatorMatcher.matchQueue(q.name(), q.type());

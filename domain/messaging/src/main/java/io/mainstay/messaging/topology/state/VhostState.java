@@ -21,10 +21,12 @@ import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 
-/// One virtual host: exchanges, queues, the bindings between them, policies. Here it is only kept consistent: a binding has two ends, is known at both, and
-/// an auto-delete exchange goes with the last binding that leaves it. Whether a change may be made has been asked before.
+/// The state of one virtual host: exchanges, queues, bindings and policies. Callers validate
+/// changes; this class only maintains the invariants. Both ends of a binding exist and index it,
+/// and an auto-delete exchange is deleted with its last outgoing binding.
 ///
-/// Its maps are persistent, so a view is a copy of references and a change copies what it touches (some dozen nodes), whatever else there is.
+/// The maps are persistent data structures. A view copies only references, and a change copies only
+/// the few dozen trie nodes that it touches, regardless of size.
 final class VhostState {
 
     private final String name;
@@ -130,7 +132,7 @@ final class VhostState {
         return effective;
     }
 
-    /// @param binding whose ends are there, and which is not
+    /// @param binding a new binding whose source and destination exist
     void add(BindingView binding) {
         add(binding, ++lastBindingNumber);
     }
@@ -167,7 +169,7 @@ final class VhostState {
         removeUnusedExchanges(unused);
     }
 
-    /// By a list and not by calls within calls: chains of exchanges may be long.
+    /// Uses a work list instead of recursion, because chains of exchanges can be long.
     private void removeUnusedExchanges(Deque<String> unused) {
         for (String exchange = unused.poll(); exchange != null; exchange = unused.poll()) {
             if (exchanges.get(exchange) != null) {
@@ -200,7 +202,8 @@ final class VhostState {
         }
     }
 
-    /// Policies have changed: every queue and exchange is looked at, and what is another thing now is replaced, in routes too.
+    /// Re-evaluates every queue and exchange after a policy change, and replaces those that
+    /// changed, also in the routes.
     void applyPolicies() {
         for (RoutedExchange exchange : exchanges.values()) {
             ExchangeView effective = policies.applyTo(exchange.view());

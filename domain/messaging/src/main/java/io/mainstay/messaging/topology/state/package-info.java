@@ -1,4 +1,4 @@
-/// The topology as the log made it. Start with [TopologyMachine].
+/// The replicated state machine of the topology. Start with [TopologyMachine].
 @NullMarked
 package io.mainstay.messaging.topology.state;
 

@@ -1,4 +1,4 @@
 package io.mainstay.messaging.topology.view;
 
-/// A queue or exchange that bindings lead to.
+/// The name of the queue or exchange that bindings lead to.
 public record BindingDestination(String name, boolean toExchange) {}

@@ -2,10 +2,10 @@ package io.mainstay.messaging.topology.view;
 
 import io.mainstay.messaging.api.QueueView;
 
-/// Where a binding leads.
+/// The resolved destination of a binding: a queue or an exchange.
 public sealed interface BindingTarget {
 
-    /// Equal for what is the same destination.
+    /// Returns a key that is equal for targets with the same destination.
     Object key();
 
     record ToQueue(QueueView queue) implements BindingTarget {

@@ -1,6 +1,6 @@
 package io.mainstay.messaging.topology.view;
 
-/// Takes what a message reaches.
+/// Collects the binding targets that a message matches.
 interface BindingTargetCollector {
 
     void add(BindingTarget target);

@@ -9,16 +9,18 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The different destinations of some bindings, each with the number of bindings that lead to it. Immutable; a change copies little, and the first
-/// message afterwards lays the destinations out in arrays (once per change, in the time that it takes to look at each).
+/// The distinct targets of a set of bindings, each with the number of bindings that lead to it.
+///
+/// Immutable; a change copies little. The first message after a change flattens the targets into
+/// arrays, in linear time.
 final class BindingTargetSet {
 
     static final BindingTargetSet NONE = new BindingTargetSet(PersistentMap.empty());
 
     private final PersistentMap<Object, CountedTarget> counted;
 
-    // Written by any reader: the same content each time, safe to publish as all its fields are
-    // final.
+    // Built lazily by any reader, always with the same content. The race is safe because all its
+    // fields are final.
     private @Nullable TargetArrays arrays;
 
     private BindingTargetSet(PersistentMap<Object, CountedTarget> counted) {

@@ -14,16 +14,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// One destination for each value: the binding key is the number of buckets that a destination has. Buckets are numbered in the order in which the
-/// bindings were declared, and a value jumps to its bucket (Lamping and Veach, "A Fast, Minimal Memory, Consistent Hash Algorithm", 2014): a destination
-/// that is added takes its share from all others and nothing moves between those. Of several bindings to one destination the first counts.
+/// Routes for a consistent-hash exchange: each hashed value maps to one destination, and the
+/// binding key is the destination's number of buckets.
+///
+/// Buckets are numbered in the declaration order of the bindings, and are chosen by jump consistent
+/// hash (Lamping and Veach, "A Fast, Minimal Memory, Consistent Hash Algorithm", 2014). A new
+/// destination takes its share from all others, and no value moves between those. If several
+/// bindings have the same destination, the first one applies.
 final class ConsistentHashRoutes implements ExchangeRoutes {
 
     private final PersistentMap<BindingView, Bucket> byBinding;
     private final @Nullable String header;
     private final @Nullable String property;
 
-    // As in Targets: written by any reader, always with the same content.
+    // Built lazily by any reader, always with the same content, as in [BindingTargetSet].
     private @Nullable Ring ring;
 
     private ConsistentHashRoutes(
@@ -35,7 +39,7 @@ final class ConsistentHashRoutes implements ExchangeRoutes {
         this.property = property;
     }
 
-    /// @param arguments of the exchange
+    /// @param arguments the exchange's arguments
     static ConsistentHashRoutes of(FieldTable arguments) {
         return new ConsistentHashRoutes(
                 PersistentMap.empty(),
@@ -77,7 +81,8 @@ final class ConsistentHashRoutes implements ExchangeRoutes {
         return String.valueOf(value);
     }
 
-    /// FNV-1a of the characters, stirred: stable for ever, as it decides which messages keep together.
+    /// FNV-1a over the characters, with a final mixing step. It must never change, because it
+    /// decides which messages share a destination.
     static long hash(String value) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < value.length(); i++) {
@@ -92,7 +97,7 @@ final class ConsistentHashRoutes implements ExchangeRoutes {
     private static final class Ring {
         private final BindingTarget[] targets;
 
-        /// For each target the first bucket that is not its own.
+        /// The exclusive end of each target's bucket range.
         private final int[] ends;
 
         private Ring(List<Bucket> buckets) {

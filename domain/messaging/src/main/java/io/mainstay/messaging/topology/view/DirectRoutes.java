@@ -5,7 +5,7 @@ import io.mainstay.messaging.message.FieldTable;
 
 import java.util.function.Supplier;
 
-/// Routing key equals binding key.
+/// Routes for a direct exchange: a binding matches if its key equals the routing key.
 record DirectRoutes(PersistentMap<String, BindingTargetSet> byKey) implements ExchangeRoutes {
 
     static final DirectRoutes NONE = new DirectRoutes(PersistentMap.empty());

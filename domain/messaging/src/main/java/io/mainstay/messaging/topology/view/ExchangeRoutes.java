@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Supplier;
 
-/// The bindings of one exchange, arranged for its way of routing. Immutable.
+/// The bindings of one exchange, indexed for its routing algorithm. Immutable.
 sealed interface ExchangeRoutes permits DirectRoutes, FanoutRoutes, TopicExchangeRoutes, HeaderRoutes, ConsistentHashRoutes {
 
-    /// Of an exchange without bindings.
+    /// Returns the empty routes for the exchange's type.
     static ExchangeRoutes of(ExchangeView exchange) {
         return switch (exchange.routing()) {
             case DIRECT -> DirectRoutes.NONE;
@@ -22,13 +22,14 @@ sealed interface ExchangeRoutes permits DirectRoutes, FanoutRoutes, TopicExchang
         };
     }
 
-    /// @param number of the binding, growing in the order of declaration
+    /// @param number the binding's number, which increases in declaration order
     ExchangeRoutes with(BindingView binding, long number, BindingTarget target);
 
-    /// @param target as it was given
+    /// @param target the target that the binding was added with
     ExchangeRoutes without(BindingView binding, BindingTarget target);
 
-    /// The destinations of the message, if they are laid out beforehand; `null` if the message must be looked at more closely.
+    /// Returns the message's targets if they are precomputed, or `null` if [#route] must evaluate
+    /// the message.
     default @Nullable BindingTargetSet precomputedTargets(String routingKey) {
         return null;
     }

@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// The way of one message over exchanges, each visited once: so loops end. Most messages visit one exchange and reach few queues; what is needed for more is
-/// made when there is more.
+/// Routes one message through the graph of exchanges. Each exchange is visited once, so cycles
+/// terminate. Most messages visit one exchange and reach few queues, so the sets for larger cases
+/// are allocated lazily.
 final class ExchangeTraversal implements BindingTargetCollector {
 
-    /// Queues that are looked through one by one.
+    /// Below this number of queues, duplicates are detected by a linear scan.
     private static final int LINEAR_SCAN_LIMIT = 8;
 
     private final PersistentMap<String, RoutedExchange> exchanges;
@@ -28,10 +29,11 @@ final class ExchangeTraversal implements BindingTargetCollector {
     private final Collection<QueueView> into;
     private final List<RoutedExchange> toVisit = new ArrayList<>(1);
 
-    /// Ids of what is in `into`, once there are many.
+    /// The ids of the queues in `into`, once there are many.
     private @Nullable LongHashSet queueIds;
 
-    /// Names of exchanges that are visited or to be visited, once there is a second one.
+    /// The names of the exchanges that are visited or queued for a visit, once there is a second
+    /// one.
     private @Nullable Set<String> seenExchanges;
 
     private boolean matched;

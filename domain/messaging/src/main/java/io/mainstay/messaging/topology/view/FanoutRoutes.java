@@ -5,7 +5,7 @@ import io.mainstay.messaging.message.FieldTable;
 
 import java.util.function.Supplier;
 
-/// Everything goes everywhere.
+/// Routes for a fanout exchange: every binding matches every message.
 record FanoutRoutes(BindingTargetSet all) implements ExchangeRoutes {
 
     static final FanoutRoutes NONE = new FanoutRoutes(BindingTargetSet.NONE);

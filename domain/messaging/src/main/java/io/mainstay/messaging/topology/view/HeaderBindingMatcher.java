@@ -8,11 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// What the arguments of a binding ask of headers. `x-match` is `matchAll` (also if it is missing),
-/// `any`, or one of these with `-with-x`; without that, arguments that begin with `x-` ask nothing.
-/// A void argument asks that the header is there; numbers are compared by value.
+/// Matches message headers against the arguments of a headers-exchange binding.
 ///
-/// @param matchAll all must fit, otherwise one of them
+/// `x-match` is `matchAll` (the default), `any`, or one of these with the suffix `-with-x`. Without
+/// the suffix, arguments that start with `x-` are ignored. A void argument requires only that the
+/// header is present. Numbers are compared by value.
+///
+/// @param matchAll whether all conditions must hold, rather than at least one
 record HeaderBindingMatcher(boolean matchAll, List<HeaderCondition> conditions) {
 
     static final String X_MATCH = "x-match";
@@ -39,7 +41,7 @@ record HeaderBindingMatcher(boolean matchAll, List<HeaderCondition> conditions) 
         return matchAll;
     }
 
-    /// @param value comparable, see [FieldNumbers#comparable]
+    /// @param value normalized by [FieldNumbers#comparable]
     record HeaderCondition(String name, Object value) {
         boolean isSatisfiedBy(FieldTable headers) {
             Object found = headers.get(name);

@@ -8,14 +8,15 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Bindings whose arguments fit the headers of a message. Each is looked at for each message.
+/// Routes for a headers exchange: a binding matches if its arguments match the message's headers.
+/// Every binding is evaluated for every message.
 final class HeaderRoutes implements ExchangeRoutes {
 
     static final HeaderRoutes NONE = new HeaderRoutes(PersistentMap.empty());
 
     private final PersistentMap<BindingView, CompiledBinding> byBinding;
 
-    // As in Targets: written by any reader, always with the same content.
+    // Built lazily by any reader, always with the same content, as in [BindingTargetSet].
     private @Nullable List<CompiledBinding> cachedBindings;
 
     private HeaderRoutes(PersistentMap<BindingView, CompiledBinding> byBinding) {

@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/// The topology at one moment. What did not change since an earlier moment is the same objects.
+/// The [TopologyView] of one revision. Unchanged parts are the same objects as in earlier views.
 public final class ImmutableTopologyView implements TopologyView {
 
     private final long revision;

@@ -20,10 +20,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// One virtual host at one moment.
+/// The [VhostView] of one revision.
 ///
-/// Made in constant time: its maps are those of the state machine, which changes copies of them. Sorted lists are made for who asks for them first, once
-/// for each moment (10,000 queues: some milliseconds), never for a message.
+/// Created in constant time, because it shares the state machine's persistent maps. Sorted lists
+/// are built on first use, once per view (a few milliseconds for 10,000 queues), and never on the
+/// message path.
 public final class ImmutableVhostView implements VhostView {
 
     private final String name;
@@ -36,12 +37,12 @@ public final class ImmutableVhostView implements VhostView {
     private final List<PolicyView> policies;
     private final Map<VhostLimit, Long> limits;
 
-    // Written by any reader, always with the same immutable list.
+    // Built lazily by any reader, always with the same immutable content.
     private @Nullable List<ExchangeView> sortedExchanges;
     private @Nullable List<QueueView> sortedQueues;
     private @Nullable List<BindingView> sortedBindings;
 
-    /// @param limits a copy that nobody changes
+    /// @param limits a copy that is never modified
     public ImmutableVhostView(
             String name,
             VhostProfile profile,
@@ -209,7 +210,7 @@ public final class ImmutableVhostView implements VhostView {
         }
     }
 
-    /// Where the queues are laid out beforehand and nothing else is on the way: no object is made.
+    /// The allocation-free fast path, for precomputed targets with no other exchange on the route.
     private static boolean tryFastRoute(
             RoutedExchange exchange, String routingKey, Collection<QueueView> into) {
         BindingTargetSet targets = exchange.routes().precomputedTargets(routingKey);
@@ -220,8 +221,7 @@ public final class ImmutableVhostView implements VhostView {
         boolean queuesOnly =
                 flat.exchanges.length == 0
                         && (flat.queues.length > 0 || exchange.view().alternate().isEmpty());
-        // A list that is not empty is looked through for each queue; for many that is slower than a
-        // set.
+        // A non-empty list is scanned once per queue, which is slower than a set for many queues.
         if (!queuesOnly || (!into.isEmpty() && flat.queues.length > 4)) {
             return false;
         }
@@ -237,7 +237,7 @@ public final class ImmutableVhostView implements VhostView {
     }
 
     private static void addIfAbsent(QueueView queue, Collection<QueueView> into) {
-        // Most messages have one key: then no iterator is made.
+        // Most messages have one routing key, so this check avoids allocating an iterator.
         if (into.isEmpty() || !contains(into, queue.id())) {
             into.add(queue);
         }

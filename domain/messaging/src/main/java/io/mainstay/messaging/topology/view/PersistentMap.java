@@ -7,12 +7,13 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// An immutable hash map of which changed copies are cheap: a hash array mapped trie (Bagwell, "Ideal Hash Trees", 2001). A change copies the nodes on
-/// the way to the entry, about log32(size) of at most 32 references each; everything else is shared. Reading neither locks nor allocates.
+/// An immutable hash map with cheap modified copies: a hash array mapped trie (Bagwell, "Ideal Hash
+/// Trees", 2001). A change copies the nodes on the path to the entry, about log32(size) nodes of at
+/// most 32 references each, and shares all others. Reads neither lock nor allocate.
 ///
-/// The order of entries is not defined: state machines sort what they write.
+/// The iteration order is undefined, so state machines must sort what they write.
 ///
-/// @param <K> with `equals` and a `hashCode` that spreads
+/// @param <K> the key type, with `equals` and a well-distributed `hashCode`
 public final class PersistentMap<K, V> {
 
     private static final int BITS = 5;
@@ -64,14 +65,14 @@ public final class PersistentMap<K, V> {
         return null;
     }
 
-    /// The map in which `key` leads to `value`.
+    /// Returns a map in which `key` maps to `value`.
     public PersistentMap<K, V> with(K key, V value) {
         boolean isNew = get(key) == null;
         int hash = spread(key);
         return new PersistentMap<>(isNew ? size + 1 : size, root.with(hash, 0, key, value));
     }
 
-    /// The map without `key`; this one if it is not in it.
+    /// Returns a map without `key`, or this map if the key is absent.
     public PersistentMap<K, V> without(K key) {
         if (get(key) == null) {
             return this;
@@ -86,8 +87,9 @@ public final class PersistentMap<K, V> {
         root.forEach((BiConsumer<Object, Object>) action);
     }
 
-    /// Tells the values that are otherwise than in an earlier map, in time that grows with the changes between them: what both share is not looked at. A value
-    /// that is the same may be told as gone and as come.
+    /// Reports the values that differ from an earlier map. Shared nodes are skipped, so the cost
+    /// grows with the number of changes. An unchanged value may be reported as both removed and
+    /// added.
     @SuppressWarnings("unchecked")
     public void diff(
             PersistentMap<K, V> before, Consumer<? super V> removed, Consumer<? super V> added) {
@@ -133,7 +135,7 @@ public final class PersistentMap<K, V> {
         return hash ^ (hash >>> 15);
     }
 
-    /// @param next another key of the same hash
+    /// @param next the next entry with the same hash
     private record Entry(int hash, Object key, Object value, @Nullable Entry next) {
 
         Entry with(Object otherKey, Object otherValue) {
@@ -152,10 +154,10 @@ public final class PersistentMap<K, V> {
 
         static final Node EMPTY = new Node(0, new Object[0]);
 
-        /// Which of the 32 places are taken.
+        /// One bit for each of the 32 slots that is occupied.
         private final int bitmap;
 
-        /// What is there, in order: entries or nodes.
+        /// The entries or child nodes of the occupied slots, in bit order.
         private final Object[] slots;
 
         Node(int bitmap, Object[] slots) {
@@ -176,7 +178,7 @@ public final class PersistentMap<K, V> {
             return (bitmap & bit) == 0 ? null : slots[index(bit)];
         }
 
-        /// What is at a place; `null`: nothing.
+        /// Returns the slot's content, or `null` if the slot is empty.
         @Nullable Object slotForBit(int bit) {
             return (bitmap & bit) == 0 ? null : slots[index(bit)];
         }
@@ -202,13 +204,13 @@ public final class PersistentMap<K, V> {
             if (entry.hash == hash) {
                 return entry.with(key, value);
             }
-            // Two hashes that were equal so far: push the one that is there a level down.
+            // The two hashes are equal up to this level: push the existing entry down one level.
             int nextShift = shift + BITS;
             Node child = new Node(bit(entry.hash, nextShift), new Object[] {entry});
             return child.with(hash, nextShift, key, value);
         }
 
-        /// @param key must be in it
+        /// @param key must be present
         Node without(int hash, int shift, Object key) {
             int bit = bit(hash, shift);
             int index = index(bit);
@@ -217,7 +219,7 @@ public final class PersistentMap<K, V> {
                             ? node.without(hash, shift + BITS, key)
                             : ((Entry) slots[index]).without(key);
             if (remaining instanceof Node node && node.slots.length == 1) {
-                // Paths do not stay longer than they must be.
+                // Collapse a node that has a single entry, to keep paths short.
                 remaining = node.slots[0] instanceof Entry ? node.slots[0] : remaining;
             }
             return remaining == null ? removed(bit, index) : replaced(index, remaining);

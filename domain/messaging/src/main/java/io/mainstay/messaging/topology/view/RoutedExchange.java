@@ -4,9 +4,9 @@ import io.mainstay.common.Check;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
 
-/// An exchange with the bindings that leave it. Immutable.
+/// An exchange with its outgoing bindings. Immutable.
 ///
-/// @param bindings with their numbers, which grow in the order of declaration
+/// @param bindings the bindings with their numbers, which increase in declaration order
 public record RoutedExchange(
         ExchangeView view, ExchangeRoutes routes, PersistentMap<BindingView, Long> bindings) {
 
@@ -14,7 +14,7 @@ public record RoutedExchange(
         return new RoutedExchange(view, ExchangeRoutes.of(view), PersistentMap.empty());
     }
 
-    /// The same exchange with other properties that do not change how its bindings are chosen.
+    /// Returns a copy with new exchange properties. They must not affect how bindings are matched.
     public RoutedExchange withView(ExchangeView newView) {
         return new RoutedExchange(newView, routes, bindings);
     }
@@ -28,7 +28,7 @@ public record RoutedExchange(
         return new RoutedExchange(view, routes.without(binding, target), bindings.without(binding));
     }
 
-    /// The same bindings where one leads to another moment of the same queue.
+    /// Returns a copy in which one binding leads to a newer view of the same queue.
     public RoutedExchange retargeted(BindingView binding, BindingTarget before, BindingTarget after) {
         long number = Check.present(bindings.get(binding), "Binding %s does not exist", binding);
         return new RoutedExchange(

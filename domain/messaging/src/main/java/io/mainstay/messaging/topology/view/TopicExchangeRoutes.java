@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Words divided by dots; `*` in a binding key stands for one word, `#` for any number of them, none too. An empty key has no words.
+/// Routes for a topic exchange. Keys are words separated by dots, and an empty key has no words. In
+/// a binding key, `*` matches one word and `#` matches zero or more.
 ///
-/// The binding keys form a trie. A routing key is read word by word with all nodes at which one can stand after the words so far, so the work is bounded
-/// by words times nodes whatever the patterns are (walking back and forth instead takes exponential time on `#.a.#.a.#`).
+/// The binding keys form a trie. Matching consumes the routing key word by word and tracks all
+/// active trie nodes, like an NFA. The work is therefore bounded by words times nodes for any
+/// pattern, whereas backtracking takes exponential time on `#.a.#.a.#`.
 record TopicExchangeRoutes(Node root) implements ExchangeRoutes {
 
     static final TopicExchangeRoutes NONE = new TopicExchangeRoutes(Node.EMPTY);
@@ -54,18 +56,19 @@ record TopicExchangeRoutes(Node root) implements ExchangeRoutes {
         return words;
     }
 
-    /// Where one can stand after the words read so far.
+    /// The trie nodes that are active after the words consumed so far.
     private static final class TrieWalk {
 
         private static final int LINEAR_SCAN_LIMIT = 16;
 
-        /// Nodes behind a word or `*`: each is reached by one way only, from its parent, and left with the next word.
+        /// Nodes entered by a word or `*`. Each is reachable only from its parent, and is left at
+        /// the next word.
         private List<Node> activeNodes = new ArrayList<>(4);
 
-        /// Nodes behind `#`: once reached never left, as any word may belong to it.
+        /// Nodes entered by `#`. They stay active, because `#` can match any further word.
         private final List<Node> activeHashNodes = new ArrayList<>(4);
 
-        /// The same, once there are many.
+        /// The same nodes as a set, once there are many.
         private @Nullable Set<Node> activeHashNodeSet;
 
         void enter(Node node) {
@@ -140,7 +143,7 @@ record TopicExchangeRoutes(Node root) implements ExchangeRoutes {
                     key.get(index), (child == null ? EMPTY : child).with(key, index + 1, target));
         }
 
-        /// `null` if nothing is left.
+        /// Returns `null` if the node becomes empty.
         @Nullable Node without(List<String> key, int index, BindingTarget target) {
             Node remaining = this;
             if (index == key.size()) {

@@ -12,12 +12,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Who may what, with the patterns compiled. Immutable; made anew with each change of permissions.
+/// The permissions and topic permissions of all users, with their patterns compiled. Immutable;
+/// rebuilt on every permission change.
 public final class VhostPermissionTable {
 
     public static final VhostPermissionTable NONE = new VhostPermissionTable(List.of(), List.of());
 
-    /// What patterns of the default exchange, whose name is empty, are compared with.
+    /// The name that patterns are matched against for the default exchange, whose real name is
+    /// empty.
     private static final String DEFAULT_EXCHANGE = "amq.default";
 
     private final List<PermissionView> permissions;
@@ -103,7 +105,7 @@ public final class VhostPermissionTable {
             return BoundedPattern.of(expression.isEmpty() ? "^$" : expression);
         }
 
-        /// Topic patterns may name the user and the virtual host.
+        /// Substitutes `{username}` and `{vhost}` in a topic permission pattern.
         private static String expandVariables(String expression, TopicPermissionView view) {
             return expression
                     .replace("{username}", BoundedPattern.quote(view.user()))

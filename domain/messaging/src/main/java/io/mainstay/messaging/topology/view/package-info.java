@@ -1,5 +1,5 @@
-/// What readers see of the topology, and how messages are routed on it: immutable, shared between
-/// moments. Start with [ImmutableVhostView].
+/// The immutable topology views that readers see, and the routing of messages on them. Successive
+/// views share structure. Start with [ImmutableVhostView].
 @NullMarked
 package io.mainstay.messaging.topology.view;
 

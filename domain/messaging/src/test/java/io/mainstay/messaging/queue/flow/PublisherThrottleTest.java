@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/// When publishers are held back for consumers, in virtual time: producers and consumers are numbers of messages a millisecond.
+/// Tests when lagging consumers throttle publishers, in virtual time. Publishers and consumers are
+/// modeled as messages per millisecond.
 class PublisherThrottleTest {
 
     private final ConsumerLagDetector detector = new ConsumerLagDetector();
@@ -12,7 +13,7 @@ class PublisherThrottleTest {
     private long ready;
     private long acked;
 
-    /// @return in how many of so many milliseconds consumers were falling behind
+    /// @return the number of milliseconds in which the consumers were lagging
     private int run(int ms, int published, int consumed) {
         int laggingMs = 0;
         for (int i = 0; i < ms; i++) {
@@ -30,7 +31,7 @@ class PublisherThrottleTest {
     void fastConsumersThatLagThrottlePublishers() {
         assertThat(run(1_000, 40, 40)).isZero();
         assertThat(run(200, 60, 30)).isGreaterThan(150);
-        // They catch up: then it is over.
+        // Throttling stops once the consumers catch up.
         run(400, 0, 30);
         assertThat(run(100, 30, 30)).isZero();
     }
@@ -76,7 +77,7 @@ class PublisherThrottleTest {
         assertThat(throttle.isThrottled(now)).isTrue();
         throttledQueues.set(7, false);
         assertThat(throttle.isThrottled(now + 1)).isFalse();
-        // Another queue's publishers are not this one's.
+        // A publisher to another queue is not throttled.
         throttle.onPublish(9);
         assertThat(throttle.isThrottled(now + 2)).isFalse();
     }

@@ -1,3 +1,3 @@
-/// Publishers and consumers in virtual time.
+/// Tests of publisher throttling, in virtual time.
 @org.jspecify.annotations.NullMarked
 package io.mainstay.messaging.queue.flow;

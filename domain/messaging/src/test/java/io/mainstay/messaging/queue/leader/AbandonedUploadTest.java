@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/// Pieces of a message that never ends, in a group where nothing else happens.
+/// Tests that the chunks of an unfinished message expire in an otherwise idle group.
 class AbandonedUploadTest {
 
     private static final long MINUTES = 60_000;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Who is served next, and how many are asked for it.
+/// Tests which consumer is served next, and how many consumers are checked to find it.
 class ConsumerSelectorTest {
 
     private static final DeliveryListener NO_OP_LISTENER =
@@ -45,10 +45,10 @@ class ConsumerSelectorTest {
     private final ConsumerSelector consumers = new ConsumerSelector();
     private final List<FakeWindow> windows = new ArrayList<>();
 
-    /// How often any consumer was asked for room.
+    /// The number of capacity checks on all consumers.
     private int capacityChecks;
 
-    /// Room for a number of deliveries.
+    /// A window with capacity for a number of deliveries.
     private final class FakeWindow implements DeliveryWindow {
 
         private int left;

@@ -32,7 +32,8 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/// One raft group that takes nothing, comes and goes, and the dispatcher of its one queue, in virtual time and one thread.
+/// A fake raft group that rejects all proposals and can be fenced and recovered, with the
+/// dispatcher of its only queue. Single-threaded, in virtual time.
 final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAccess {
 
     final QueueView queue;
@@ -43,13 +44,13 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     private final QueueIngress ingress =
             new QueueIngress(QueueCommandLog.of(this), new ProposalBufferPool(), new UploadIdGenerator(1));
 
-    /// What it was asked to write beside messages.
+    /// The proposed commands other than publishes.
     final List<QueueCommand> controlCommands = new ArrayList<>();
 
-    /// Deletions that are under way: each runs when it is over.
+    /// The callbacks of pending deletions. Running one completes its deletion.
     final List<Runnable> pendingDeletions = new ArrayList<>();
 
-    /// Linearizable reads that are under way.
+    /// Pending linearizable reads.
     private final List<Read> reads = new ArrayList<>();
 
     private record Read(Runnable ready, Consumer<ProposalOutcome> failed) {}
@@ -58,12 +59,12 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     private boolean permanent;
     private long nowMs = 1_000_000;
 
-    /// Its queue stays as long as nobody deletes it.
+    /// Creates a group whose queue is not auto-delete.
     FakeQueueGroup() {
         this(false);
     }
 
-    /// @param autoDelete whether the queue goes with its last consumer
+    /// @param autoDelete whether the queue is deleted with its last consumer
     FakeQueueGroup(boolean autoDelete) {
         this(autoDelete, FieldTable.EMPTY);
     }
@@ -124,14 +125,14 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
         reads.add(new Read(ready, failed));
     }
 
-    /// This member has what was confirmed before it was asked.
+    /// Completes the pending reads, as if the replica had caught up.
     void catchUp() {
         List<Read> all = List.copyOf(reads);
         reads.clear();
         all.forEach(read -> read.ready.run());
     }
 
-    /// Nobody knows what is confirmed.
+    /// Fails the pending reads, as if the group had no leader.
     void failReads() {
         List<Read> all = List.copyOf(reads);
         reads.clear();
@@ -164,7 +165,7 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
         throw new UnsupportedOperationException();
     }
 
-    // --- what is around it -----------------------------------------------------------------------
+    // --- the dispatcher's context ---------------------------------------------------------------
 
     @Override
     public long timeMs() {

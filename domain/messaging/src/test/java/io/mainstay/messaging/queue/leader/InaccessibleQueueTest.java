@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What is asked of a queue whose raft group is out of service, in virtual time.
+/// Tests requests to a queue whose raft group is out of service, in virtual time.
 class InaccessibleQueueTest {
 
     private static final String DOWN = "queue 'orders' in vhost '/' is down or inaccessible";
@@ -122,7 +122,7 @@ class InaccessibleQueueTest {
         assertThat(events).isEmpty();
         group.advanceMs(200);
         assertAllRejected();
-        // Whoever asks now does not wait.
+        // Later requests are rejected without waiting.
         events.clear();
         sendAllRequests();
         group.advanceMs(10);

@@ -16,7 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Who may read a stream from this node's copy, and when he is sent to the leader.
+/// Tests when a consumer may read a stream from the local replica, and when it is redirected to the
+/// leader.
 class LaggingStreamReplicaTest {
 
     private final FakeQueueGroup group =

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/// Against a set.
+/// Compares [NumberRanges] with a plain set.
 class NumberRangesTest {
 
     @Test

@@ -9,7 +9,7 @@ import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 
 import org.junit.jupiter.api.Test;
 
-/// What a queue counts since this node leads it.
+/// Tests that a queue's counters start when this node becomes its leader.
 class QueueStatsTest {
 
     private final FakeQueueGroup group = new FakeQueueGroup();

@@ -1,3 +1,3 @@
-/// Parts of the dispatcher by themselves.
+/// Unit tests of the dispatcher's components.
 @org.jspecify.annotations.NullMarked
 package io.mainstay.messaging.queue.leader;

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/// Another node's messages come to a leader that hears of their queue later.
+/// Tests remote publishes that reach the leader before it knows their queue.
 class DeferredProposalsTest {
 
     private static final int GROUP = 7;

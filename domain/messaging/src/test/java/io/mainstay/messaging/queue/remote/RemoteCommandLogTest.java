@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Publishes on their way to a leader whose disk becomes full.
+/// Tests publishes that are forwarded to a leader whose disk becomes full.
 class RemoteCommandLogTest implements SessionLink, QueueClusterView {
 
     private static final ProposalOutcome FULL = new ProposalOutcome.Rejected(ProposalOutcome.Reason.DISK_FULL, "full");

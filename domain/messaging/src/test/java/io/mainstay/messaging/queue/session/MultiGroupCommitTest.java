@@ -21,14 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// A transaction over several raft groups, whose node may fail between any two steps.
+/// Tests a transaction across several raft groups, whose node may fail between any two steps.
 class MultiGroupCommitTest {
 
     private final List<String> requests = new ArrayList<>();
     private final List<Consumer<CommitResult>> pendingCallbacks = new ArrayList<>();
     private final List<Boolean> results = new ArrayList<>();
 
-    /// Notes how many messages and settles each raft group is asked for.
+    /// Records the number of messages and settlements sent to each raft group.
     private LeaderSession leader(int group) {
         return (LeaderSession)
                 Proxy.newProxyInstance(
@@ -132,7 +132,8 @@ class MultiGroupCommitTest {
         assertThat(results).containsExactly(true);
     }
 
-    /// As with one raft group: a full queue does not take its message, and all the rest is done.
+    /// A full queue rejects its message and everything else is applied, as with a single raft
+    /// group.
     @Test
     void fullQueueDoesNotBlockSettlement() {
         commit(List.of(message(2)), List.of(consumed(1)));

@@ -16,14 +16,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// Who consumes from which queue and has what in hand; and what must hold of it.
+/// Tracks the consumers of each queue and their unacked messages, and checks these invariants:
 ///
-/// - A message is in one hand at a time.
-/// - Of the consumers of a queue with a single active one, the next is served when the one before has ended.
-/// - A queue that goes by itself goes when nobody consumes, and not before its time; one that goes with its last consumer is gone when that has ended.
+/// - An unacked message has one owner at a time.
+/// - With a single active consumer, the next consumer is served only after the previous one has
+///   ended.
+/// - A queue is deleted automatically only without consumers, and not before it expires. An
+///   auto-delete queue is deleted once its last consumer has ended.
 final class ConsumerChecker {
 
-    /// What is on its way from a dispatcher to a client and back arrives within so long.
+    /// The maximum round-trip time between a dispatcher and a client.
     static final long MAX_ROUND_TRIP_NANOS = 10_000_000;
 
     private static final long MS = 1_000_000;
@@ -33,17 +35,17 @@ final class ConsumerChecker {
     private final Map<Long, Set<SimSubscription>> byQueue = new HashMap<>();
     private final Map<MessageKey, Ownership> ownerships = new HashMap<>();
 
-    /// By queue: who was served last of those that are served alone.
+    /// The single active consumer that was served last, by queue.
     private final Map<Long, SimSubscription> lastServed = new HashMap<>();
 
-    /// By queue: see [#consumerChanges].
+    /// By queue; see [#consumerChanges].
     private final Map<Long, Integer> consumerChanges = new HashMap<>();
 
     private final Map<Long, Long> usedNanos = new HashMap<>();
 
     private record MessageKey(long queue, long sequence) {}
 
-    /// @param owner a number for each reader
+    /// @param owner a unique number per reader
     private record Ownership(long owner, int node, int term, long nanos) {}
 
     ConsumerChecker(SimTopology topology, MessageChecker messageChecker) {
@@ -51,13 +53,15 @@ final class ConsumerChecker {
         this.messageChecker = messageChecker;
     }
 
-    /// How often somebody wanted to consume or did so no more, whether or not the leader knows. Counted, as two may end in the same nanosecond, and only the
-    /// second one waits until the queue is gone.
+    /// Returns how often a consumer subscribed or unsubscribed, whether or not the leader knows.
+    /// This is a count, not a time: two consumers may end in the same nanosecond, and only the
+    /// second waits for the queue's deletion.
     int consumerChanges(long queue) {
         return consumerChanges.getOrDefault(queue, 0);
     }
 
-    /// Its leader knows that somebody declared it, leads it, begins or ends to consume.
+    /// Records a use that the leader knows of: a declaration, a leader change, a subscribe or an
+    /// unsubscribe.
     void onUsed(long queue, long nanos) {
         usedNanos.put(queue, nanos);
     }
@@ -74,12 +78,12 @@ final class ConsumerChecker {
         consumerChanges.merge(queue, 1, Integer::sum);
     }
 
-    /// Those that began and have not ended; some may be of nodes that have.
+    /// Returns the open subscriptions. Some may belong to nodes that have stopped.
     Set<SimSubscription> of(long queue) {
         return byQueue.getOrDefault(queue, Set.of());
     }
 
-    // --- what is in hand -------------------------------------------------------------------------
+    // --- unacked messages -----------------------------------------------------------------------
 
     void onDelivered(SimHost host, long owner, QueueView queue, long sequence) {
         Ownership fresh = new Ownership(owner, host.node(), host.leadingTerm(queue.group()), host.nanos());
@@ -103,7 +107,7 @@ final class ConsumerChecker {
         }
     }
 
-    /// A delivery to one of those who are served alone.
+    /// Checks a delivery to a single active consumer.
     void onServed(SimSubscription now, int term) {
         SimSubscription before = lastServed.put(now.queue().id(), now);
         if (before == null || before == now) {
@@ -121,9 +125,9 @@ final class ConsumerChecker {
                 before);
     }
 
-    // --- queues that go by themselves ------------------------------------------------------------
+    // --- automatic queue deletion ---------------------------------------------------------------
 
-    /// What is wrong if that node deletes the queue now; `null` if nothing is.
+    /// Returns the violation if this node deletes the queue now; `null` if there is none.
     @Nullable String checkDeletion(SimHost host, QueueView queue) {
         for (SimSubscription subscription : of(queue.id())) {
             if (subscription.host() == host
@@ -142,9 +146,9 @@ final class ConsumerChecker {
                 : null;
     }
 
-    /// A consumer's session is closed, everything that goes with it included.
+    /// Checks the state after a consumer's session has closed completely.
     ///
-    /// @param others whether somebody else may have consumed meanwhile
+    /// @param others whether another consumer may have been active meanwhile
     void onClosed(SimSubscription subscription, boolean others) {
         QueueView queue = subscription.queue();
         require(
@@ -155,7 +159,7 @@ final class ConsumerChecker {
                 queue.name());
     }
 
-    /// The node knows for a while that these queues are gone.
+    /// Checks the consumers of queues whose deletion the node has known of for a while.
     void onQueuesDeleted(SimHost host, List<Long> queues, int group) {
         for (long queue : queues) {
             for (SimSubscription subscription : of(queue)) {
@@ -170,7 +174,7 @@ final class ConsumerChecker {
         }
     }
 
-    /// Whether that is a queue whose consumers are served alone.
+    /// Returns whether the queue has a single active consumer.
     boolean isSingleActive(QueueView queue) {
         return Objects.equals(topology.kindOf(queue.id()), Kind.SINGLE);
     }

@@ -4,7 +4,7 @@ import io.mainstay.kernel.blocks.BlockStore;
 
 import org.jspecify.annotations.Nullable;
 
-/// A store that does what another one does.
+/// A block store that delegates to another.
 class DelegatingBlockStore implements BlockStore {
 
     final BlockStore blocks;

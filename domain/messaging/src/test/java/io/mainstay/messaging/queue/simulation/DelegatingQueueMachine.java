@@ -5,7 +5,7 @@ import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.state.PublishReply;
 
-/// A machine of queues that does what another one does.
+/// A queue state machine that delegates to another.
 class DelegatingQueueMachine extends ForwardingMachine<QueueCommand, PublishReply> {
 
     DelegatingQueueMachine(StateMachine<QueueCommand, PublishReply> machine) {

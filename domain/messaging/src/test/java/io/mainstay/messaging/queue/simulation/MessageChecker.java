@@ -17,19 +17,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/// What clients sent, were told and got, of all nodes and lives; and what must hold of it.
+/// Records what clients sent and received across all nodes and restarts, and checks these
+/// invariants:
 ///
-/// - A body is the one that was sent, in a queue that it was sent to.
-/// - What was confirmed is delivered in the end.
-/// - What was refused never is.
-/// - A number in a queue is one message for ever; who gets it a second time is told so.
-/// - Messages that are not marked come in the order in which they were published.
-/// - What is delayed does not come too early.
-/// - What was purged does not come again.
-/// - What was acknowledged does not come again while the same node leads, and never if a transaction said that it is durable.
+/// - A delivered body equals the one sent, and comes from a queue that it was sent to.
+/// - A confirmed message is eventually delivered.
+/// - A rejected message is never delivered.
+/// - A sequence in a queue always denotes the same message, and a redelivery is marked.
+/// - Unmarked messages arrive in publish order.
+/// - A delayed message does not arrive early.
+/// - A purged message is not delivered.
+/// - An acked message is not redelivered by the same leader, and never if a transaction committed
+///   the ack.
 final class MessageChecker {
 
-    /// What happened, for the report.
+    /// Event counts for the report.
     static final class Counts {
         long sent;
         long confirmed;
@@ -133,32 +135,32 @@ final class MessageChecker {
     private final Map<Long, PublishOutcome> outcomes = new LinkedHashMap<>();
     private final Map<Long, Long> sentNanos = new HashMap<>();
 
-    /// How long publishers at nodes without members waited for each answer, in the order of answers.
+    /// The confirm latencies of publishers on nodes without replicas, in completion order.
     final List<Long> waitedNanos = new ArrayList<>();
 
-    /// By queue: ids of messages that were delivered from it.
+    /// The ids of the delivered messages, by queue.
     private final Map<Long, Set<Long>> deliveredFrom = new HashMap<>();
 
     private final Set<Long> delivered = new HashSet<>();
 
-    /// By queue: messages up to that id may have been purged.
+    /// The highest message id that may have been purged, by queue.
     private final Map<Long, Long> purgedUpTo = new HashMap<>();
 
     private final Map<Long, List<Purge>> purges = new HashMap<>();
     private final Map<MessageKey, DeliveryRecord> deliveries = new HashMap<>();
 
-    /// Numbers of messages whose publishers number them, by queue and id.
+    /// The queue sequences of idempotent publishes, by queue and message id.
     private final Map<MessageKey, Long> numbered = new HashMap<>();
 
-    /// By reader, publisher and queue: the last message that was not marked.
+    /// The last unmarked message, by reader, publisher and queue.
     private final Map<OrderKey, Long> lastInOrder = new HashMap<>();
 
     private long nextId = 1;
 
-    /// What a leader has purged: everything that was ready below `tail`.
+    /// A leader's purge of all ready messages below `tail`.
     private record Purge(int node, int term, long tail, long nanos) {}
 
-    /// A number in a queue.
+    /// A sequence in a queue.
     private record MessageKey(long queue, long sequence) {}
 
     private record OrderKey(long reader, long publisher, long queue, int priority) {}
@@ -166,15 +168,15 @@ final class MessageChecker {
     private static final class DeliveryRecord {
         final long id;
 
-        /// When a transaction settled it for good, or -1.
+        /// The term in which a transaction settled the message, or -1.
         int committedInTerm = -1;
 
-        /// Who led when it was acknowledged, or -1.
+        /// The leader at the time of the ack, or -1.
         int ackedAtNode = -1;
 
         int ackedInTerm;
 
-        /// Where it was delivered last.
+        /// Describes the last delivery.
         String last;
 
         long lastNanos;
@@ -198,13 +200,14 @@ final class MessageChecker {
         return contents;
     }
 
-    /// Letters of the dead and what was delayed may be in a queue twice: a leader ended in between.
+    /// Dead letters and delayed messages may be enqueued twice if a leader fails while publishing
+    /// them.
     boolean mayBeDuplicated(long id, long queue) {
         return topology.kindOf(queue) == SimTopology.Kind.DEAD
                 || Objects.requireNonNull(sent.get(id)).delayMs() > 0;
     }
 
-    /// Where it was sent to, but for queues that are gone.
+    /// Returns the message's target queues, except deleted ones.
     private List<Long> targets(SentMessage message) {
         return message.queues().stream()
                 .filter(
@@ -249,14 +252,14 @@ final class MessageChecker {
         }
     }
 
-    /// A publisher at a node without members is answered.
+    /// Records the confirm latency of a publisher on a node without replicas.
     void onRemoteOutcome(long id, long nanos) {
         waitedNanos.add(nanos - Objects.requireNonNull(sentNanos.get(id)));
     }
 
-    /// A delivery to a client of a node without members.
+    /// Checks a delivery to a client on a node without replicas.
     ///
-    /// @param reader differs from session to session
+    /// @param reader unique per session
     void onRemoteDelivery(long reader, QueueView queue, Delivery delivery) {
         SentMessage message = checkContent(queue, delivery);
         if (!delivery.redelivered()) {
@@ -272,7 +275,7 @@ final class MessageChecker {
         return "%s, number %d".formatted(queue.name(), delivery.sequence());
     }
 
-    /// What was sent and is delivered here, as it was sent.
+    /// Checks that the delivery matches a sent message, and returns that message.
     private SentMessage checkContent(QueueView queue, Delivery delivery) {
         ByteBuffer body = delivery.message().body();
         String location = describe(queue, delivery);
@@ -306,7 +309,7 @@ final class MessageChecker {
         return message;
     }
 
-    /// @param reader differs from session to session
+    /// @param reader unique per session
     SentMessage onDelivered(SimHost host, long reader, QueueView queue, Delivery delivery) {
         SentMessage message = checkContent(queue, delivery);
         long id = message.id();
@@ -350,8 +353,8 @@ final class MessageChecker {
         }
         counts.repeated++;
         require(before.id == id, "%s was message %d and is message %d", location, before.id, id);
-        // One that left before its leadership ended may arrive behind the next one's; and who does
-        // not know yet that another leads goes on for a moment.
+        // The old leader's delivery may arrive after the new leader's. A deposed leader also keeps
+        // delivering briefly, until it learns of the new one.
         require(
                 delivery.redelivered()
                         || term < before.lastTerm
@@ -364,8 +367,8 @@ final class MessageChecker {
         before.last = where;
         before.lastNanos = host.nanos();
         before.lastTerm = term;
-        // Who was replaced and has not heard of it takes its own commit for failed, and gives the
-        // message once more.
+        // A deposed leader that does not know it yet treats its own commit as failed, and
+        // redelivers the message.
         require(
                 before.committedInTerm < 0 || term < before.committedInTerm,
                 "%s: message %d was settled by a commit",
@@ -392,13 +395,13 @@ final class MessageChecker {
         }
     }
 
-    /// What was sent so far may be gone: somebody purges the queue.
+    /// Records that a purge may remove all messages sent so far.
     void mayBePurged(QueueView queue) {
         purgedUpTo.put(queue.id(), nextId - 1);
     }
 
-    /// @param term that the host led when the purge was asked for
-    /// @param tail of the queue at that moment
+    /// @param term the term in which the host led when the purge was requested
+    /// @param tail the queue's tail at that time
     void onPurged(SimHost host, int term, QueueView queue, long tail, long messages) {
         mayBePurged(queue);
         counts.purged += messages;
@@ -408,7 +411,7 @@ final class MessageChecker {
         }
     }
 
-    /// A queue has a message once whose publisher numbers it; letters of the dead may be there twice.
+    /// An idempotent publish is in a queue only once. Dead letters may be duplicated.
     private void checkNotDuplicated(QueueView queue, Delivery delivery, long id, String location) {
         SentMessage message = Objects.requireNonNull(sent.get(id));
         if (message.publishId() != null && topology.kindOf(queue.id()) != SimTopology.Kind.DEAD) {
@@ -423,7 +426,7 @@ final class MessageChecker {
         }
     }
 
-    /// Dead letters and delayed messages take their own time, and are published by the broker.
+    /// Dead letters and delayed messages are exempt: the broker publishes them later.
     private void checkOrder(
             long reader, SentMessage message, QueueView queue, Delivery delivery, String location) {
         if (topology.kindOf(queue.id()) == SimTopology.Kind.DEAD || message.delayMs() > 0) {
@@ -453,9 +456,10 @@ final class MessageChecker {
         counts.large += message.size() >= SimQueueClients.LARGE_BYTES ? 1 : 0;
     }
 
-    /// A delivery is acknowledged.
+    /// Records an ack.
     ///
-    /// @param term that the host led when it delivered, or -1: whoever leads anew does not know the delivery
+    /// @param term the term in which the host led when it delivered the message, or -1; a new
+    ///     leader does not know the delivery
     void onAcked(SimHost host, int term, QueueView queue, long sequence) {
         counts.acked++;
         if (term >= 0 && term == host.leadingTerm(queue.group())) {
@@ -465,7 +469,7 @@ final class MessageChecker {
         }
     }
 
-    /// A transaction that settles it is committed; `term` as above.
+    /// Records a committed transactional ack. `term` is as in [#onAcked].
     void onCommitted(SimHost host, int term, QueueView queue, long sequence) {
         counts.commits++;
         if (term >= 0 && term == host.leadingTerm(queue.group())) {
@@ -478,7 +482,8 @@ final class MessageChecker {
         counts.leaderChanges++;
     }
 
-    /// What was confirmed and has never been delivered from a queue that it went to. What streams have is told by those who read them.
+    /// Returns the confirmed messages that one of their queues never delivered. Stream consumers
+    /// check streams themselves.
     List<SentMessage> missing() {
         List<SentMessage> missing = new ArrayList<>();
         outcomes.forEach(

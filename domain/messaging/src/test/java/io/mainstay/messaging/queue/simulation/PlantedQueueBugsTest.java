@@ -29,13 +29,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/// The simulation of queues finds what it is there to find. That the same seeds without a bug are green is [QueueSimulationTest].
+/// Proves that the queue simulation detects planted bugs. [QueueSimulationTest] shows that the same
+/// seeds pass without them.
 class PlantedQueueBugsTest {
 
     private static final int MAX_SEEDS = 5;
 
     enum Bug {
-        /// The body of the oldest message is let go.
+        /// The payload of the oldest message is released.
         OLDEST_PAYLOAD_RELEASED(
                 1,
                 () ->
@@ -53,7 +54,7 @@ class PlantedQueueBugsTest {
                             }
                         },
                 "is retained|comes first after|never delivered: \\[\\d"),
-        /// A leader does not know what an earlier one may have delivered.
+        /// A leader does not know which messages an earlier leader may have delivered.
         RESERVATIONS_FORGOTTEN(
                 3,
                 () ->
@@ -69,7 +70,7 @@ class PlantedQueueBugsTest {
                             }
                         },
                 "comes again unmarked|again and is not marked"),
-        /// A snapshot names blocks that are not on the disk.
+        /// A snapshot references blocks that are not on disk.
         INDEX_NOT_SYNCED(
                 1,
                 () ->
@@ -83,7 +84,7 @@ class PlantedQueueBugsTest {
                             }
                         },
                 "are both corrupt"),
-        /// Members take over the state of a snapshot without the files that it names.
+        /// Replicas install a snapshot without the files that it references.
         INDEX_LEFT_BEHIND(
                 3,
                 () ->
@@ -99,7 +100,7 @@ class PlantedQueueBugsTest {
                             }
                         },
                 "are both corrupt"),
-        /// Retention takes messages that the bounds of the stream keep.
+        /// Retention removes messages that are within the stream's limits.
         TRUNCATED_TOO_FAR(
                 1,
                 () ->
@@ -109,9 +110,9 @@ class PlantedQueueBugsTest {
                                                 ? new Truncate(stream, upTo + 3)
                                                 : command),
                 "is within the bounds of the stream"),
-        /// Who reads a stream misses some.
+        /// A stream consumer misses some messages.
         READER_SKIPS_MESSAGES(1, PlantedQueueBugsTest::skipsDeliveries, "is retained"),
-        /// The messages of a queue that is deleted stay.
+        /// The messages of a deleted queue remain.
         DELETED_QUEUE_STAYS(
                 1,
                 () -> QueueBugInjector.commands(command -> command instanceof Delete ? null : command),
@@ -130,22 +131,23 @@ class PlantedQueueBugsTest {
                 1,
                 () -> QueueBugInjector.settings(settings -> settings.expiresMs() < 0 ? settings : withShortExpiry(settings)),
                 "ms ago and goes"),
-        /// A consumer keeps what it has for ever.
+        /// The consumer timeout never fires.
         TIMEOUT_FORGOTTEN(
                 1, () -> QueueBugInjector.settings(PlantedQueueBugsTest::withoutConsumerTimeout), "and was not told"),
-        /// All consumers are served where one should be: two at once, or one after another out of order.
+        /// Single active consumer is ignored: two consumers are served at once, or messages arrive
+        /// out of order.
         SINGLE_ACTIVE_FORGOTTEN(
                 1, () -> QueueBugInjector.settings(PlantedQueueBugsTest::withoutSingleActive), "single-"),
         /// A delayed message is due too early.
         DELAY_CUT(1, () -> QueueBugInjector.commands(PlantedQueueBugsTest::shortenDelay), "comes too early"),
-        /// What a publisher sends again is taken again.
+        /// A retried idempotent publish is stored again.
         PUBLISH_DEDUP_SKIPPED(
                 3,
                 () ->
                         QueueBugInjector.commands(
                                 command -> command instanceof Once once ? once.publish() : command),
                 " twice, as number "),
-        /// A message is taken for a duplicate and is none.
+        /// A new message is mistaken for a duplicate.
         WRONG_DUPLICATES(
                 1,
                 () ->
@@ -155,12 +157,12 @@ class PlantedQueueBugsTest {
                                                 ? null
                                                 : command),
                 "did not take it"),
-        /// What a node sends again, since it heard no answer, is taken again.
+        /// A proposal that a node retries for lack of a response is applied again.
         PROPOSAL_DEDUP_SKIPPED(
                 1,
                 () -> QueueBugInjector.commands(command -> command instanceof Numbered ? null : command),
                 " twice, as number "),
-        /// What a node sends for the first time is taken for what it sent before.
+        /// A new proposal is mistaken for a retry.
         WRONG_REPEATS(
                 1,
                 () ->
@@ -171,7 +173,7 @@ class PlantedQueueBugsTest {
                                                 ? new Numbered(sender, number - 1)
                                                 : command),
                 "did not take it"),
-        /// A new leader does not ask what clients have in hand.
+        /// A new leader does not recover the clients' unacked messages.
         UNACKED_RECOVERY_SKIPPED(
                 1,
                 () ->
@@ -182,7 +184,7 @@ class PlantedQueueBugsTest {
                             }
                         },
                 "in hand|comes first after"),
-        /// What a transaction gives back stays in the hand of its consumer.
+        /// A message that a transaction requeues stays unacked.
         RETURNS_DROPPED(
                 1,
                 () ->
@@ -197,14 +199,14 @@ class PlantedQueueBugsTest {
                             }
                         },
                 "not everything is consumed in time"),
-        /// The pieces of a large body are put together in the wrong order.
+        /// The chunks of a large body are assembled in the wrong order.
         CHUNKS_SWAPPED(1, PlantedQueueBugsTest::swapsChunks, "nobody sent message");
 
         final int nodes;
         final Supplier<QueueBugInjector> plant;
         final String failurePattern;
 
-        /// @param failurePattern what the failure says, as a pattern
+        /// @param failurePattern a regular expression that the failure message must contain
         Bug(int nodes, Supplier<QueueBugInjector> plant, String failurePattern) {
             this.nodes = nodes;
             this.plant = plant;
@@ -302,7 +304,7 @@ class PlantedQueueBugsTest {
     @ParameterizedTest
     @EnumSource
     void isDetected(Bug bug) {
-        // To try one of them.
+        // Set the property to run only selected bugs.
         assumeTrue(bug.name().matches(System.getProperty("mainstay.bug", ".*")));
         // The seed that is known to find this rare bug. An outdated value only costs time.
         int first = bug == Bug.UNACKED_RECOVERY_SKIPPED ? 5 : 1;

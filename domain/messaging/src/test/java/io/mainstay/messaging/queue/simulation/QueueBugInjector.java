@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// Where a test plants a bug in messaging. This one plants none.
+/// Hooks through which a test plants a bug in messaging. This base class plants none.
 class QueueBugInjector {
 
     static final QueueBugInjector NONE = new QueueBugInjector();
@@ -29,35 +29,36 @@ class QueueBugInjector {
         return original;
     }
 
-    /// A queue as dispatchers know it.
+    /// Returns the queue as dispatchers see it.
     QueueView dispatcherView(QueueView queue) {
         return queue;
     }
 
-    /// Where somebody who reads a stream hears of it.
+    /// Returns the executor on which a stream consumer receives events.
     Executor reader(Executor original) {
         return original;
     }
 
-    /// What a client commits, as the queues hear of it.
+    /// Returns a client's transaction as the queues receive it.
     Transaction transaction(Transaction original) {
         return original;
     }
 
-    /// The node leads the group of that machine, whose dispatcher is told next.
+    /// Called when the node becomes the leader of this state machine's group, before the dispatcher
+    /// is notified.
     void onLeadershipGained(QueueMachine machine) {}
 
-    /// Whether a leader asks what clients elsewhere have in hand.
+    /// Returns whether a new leader recovers the unacked messages of remote clients.
     boolean recoversUnacked() {
         return true;
     }
 
-    /// False for a bug that is to be found by what clients see.
+    /// Returns false for a bug that must be detected from the clients' side.
     boolean keepsReplicasIdentical() {
         return true;
     }
 
-    /// One whose machines are given other commands, or none where `change` returns `null`.
+    /// Returns an injector that replaces commands, or drops them where `change` returns `null`.
     static QueueBugInjector commands(Function<QueueCommand, @Nullable QueueCommand> change) {
         return new QueueBugInjector() {
             @Override
@@ -77,7 +78,7 @@ class QueueBugInjector {
         };
     }
 
-    /// One whose dispatchers know other settings.
+    /// Returns an injector whose dispatchers see different settings.
     static QueueBugInjector settings(UnaryOperator<QueueSettings> change) {
         return new QueueBugInjector() {
             @Override

@@ -21,42 +21,43 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Which messages the members' machines have put where, and what they let go of streams.
+/// Records which messages the replicas stored where, and what they truncated from streams. Checks
+/// these invariants:
 ///
-/// - A number in a queue is the same message on every member.
-/// - What its publisher numbers, and what is sent once, is in a queue once.
-/// - A stream loses its oldest messages alone, and only what its bounds do not keep.
+/// - A sequence in a queue denotes the same message on every replica.
+/// - An idempotent publish, or a message that is sent once, is in a queue only once.
+/// - A stream loses only its oldest messages, and only those beyond its limits.
 final class QueueContentChecker {
 
     private final SimTopology topology;
     private final MessageChecker messageChecker;
     private final boolean singleVoter;
 
-    /// What a message is, by group and address of its command.
+    /// Message ids, by group and address.
     private final Map<Key, Long> ids = new HashMap<>();
 
     private final Map<Upload, Long> uploads = new HashMap<>();
     private final Map<Long, TreeMap<Long, Long>> byQueue = new HashMap<>();
 
-    /// Queue and message.
+    /// Pairs of queue and message id.
     private final Set<Key> contained = new HashSet<>();
 
-    /// By stream: what any member has let go.
+    /// The highest floor on any replica, by stream.
     private final Map<Long, Long> floors = new HashMap<>();
 
     private record Key(long of, long number) {}
 
     private record Upload(int group, long process, long upload) {}
 
-    /// @param singleVoter one voter, whose machines may have been further than its disk when the
-    ///     power was cut
+    /// @param singleVoter whether there is only one voter, whose state machines may be ahead of its
+    ///     disk at a power failure
     QueueContentChecker(SimTopology topology, MessageChecker messageChecker, boolean singleVoter) {
         this.topology = topology;
         this.messageChecker = messageChecker;
         this.singleVoter = singleVoter;
     }
 
-    /// A member reads a command from the log.
+    /// Called when a replica decodes a command from the log.
     void onDecoded(int group, QueueCommand command, ByteBuffer bytes) {
         switch (command) {
             case Held held -> onDecoded(group, held.command(), bytes);
@@ -78,7 +79,7 @@ final class QueueContentChecker {
         }
     }
 
-    /// A member has put a message there.
+    /// Called when a replica has stored a message.
     void onStored(int group, long queue, long sequence, QueueEntry entry) {
         Long id = ids.get(new Key(group, entry.address()));
         require(
@@ -90,7 +91,7 @@ final class QueueContentChecker {
         Objects.requireNonNull(id);
         TreeMap<Long, Long> queueMessages = byQueue.computeIfAbsent(queue, q -> new TreeMap<>());
         if (singleVoter) {
-            // What was not synced may be gone, and what follows has its numbers.
+            // Unsynced messages may be lost, and later messages reuse their sequences.
             var lost = queueMessages.subMap(sequence, true, sequence | (1L << 56) - 1, true);
             lost.values().forEach(other -> contained.remove(new Key(queue, other)));
             lost.clear();
@@ -116,14 +117,14 @@ final class QueueContentChecker {
         return contained.contains(new Key(queue, id));
     }
 
-    /// `null` if no member knows of such a number.
+    /// Returns `null` if no replica knows this sequence.
     @Nullable Long messageAt(long queue, long sequence) {
         return byQueue.getOrDefault(queue, new TreeMap<>()).get(sequence);
     }
 
-    /// A member is about to let the messages of a stream below `upTo` go.
+    /// Called before a replica truncates a stream below `upTo`.
     ///
-    /// @param nowMs by the member's clock
+    /// @param nowMs the time on the replica's clock
     void onTruncate(long queue, PriorityLevel level, long upTo, long nowMs) {
         long last = Math.min(upTo, level.tail()) - 1;
         if (last < level.floor()) {
@@ -151,7 +152,7 @@ final class QueueContentChecker {
         floors.merge(queue, last + 1, Math::max);
     }
 
-    /// Below that offset some member has let go everything.
+    /// Returns the offset below which some replica has truncated the stream.
     long floor(long stream) {
         return floors.getOrDefault(stream, 0L);
     }

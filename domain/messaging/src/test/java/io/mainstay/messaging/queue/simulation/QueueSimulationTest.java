@@ -10,10 +10,11 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Queues under every fault at once: what was confirmed is delivered, as it was sent, in order, and
-/// marked if it comes again; members agree. Streams are read without a gap, queues go when they
-/// should and nothing else goes with them, and who keeps a delivery too long loses it. What must
-/// hold in detail: [MessageChecker], [QueueContentChecker], [ConsumerChecker].
+/// Simulates queues under all faults at once. Confirmed messages are delivered intact and in order,
+/// redeliveries are marked, and replicas agree. Streams are read without gaps, queues are deleted
+/// on time without affecting others, and the consumer timeout is enforced.
+///
+/// The detailed invariants are in [MessageChecker], [QueueContentChecker] and [ConsumerChecker].
 class QueueSimulationTest {
 
     @Test
@@ -26,8 +27,8 @@ class QueueSimulationTest {
         run("singleVoterLosesNoMessage", 2, 1);
     }
 
-    /// A message passes a dozen threads and connections, each of which takes up to a millisecond here, and two syncs. Whatever looked at something every ten
-    /// milliseconds, or waited for others, would show.
+    /// A message passes through a dozen threads and connections, each taking up to a millisecond
+    /// here, and two syncs. Any 10 ms polling or lingering would show in the latency.
     @Test
     void confirmDoesNotWaitForTimer() {
         QueueWorkload workload = new QueueWorkload(false, QueueBugInjector.NONE).quiet();
@@ -36,7 +37,7 @@ class QueueSimulationTest {
                         1, 3, () -> FaultMix.onlyNewLeaders(1_500, 0), () -> workload);
         assertThat(failure).isNull();
         List<Long> all = workload.messageChecker().waitedNanos;
-        // In the beginning nobody leads.
+        // Skip the start, when there is no leader yet.
         List<Long> waited = all.subList(all.size() / 2, all.size()).stream().sorted().toList();
         assertThat(waited).hasSizeGreaterThan(200);
         assertThat(waited.getLast()).isLessThan(10_000_000);

@@ -36,21 +36,22 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// Messaging on the nodes of a simulation: state machine, dispatchers, ingresses and sessions of production, with clients that publish and consume through
-/// faults. A ledger beside it in each group is for the kernel's own clients.
+/// Runs messaging on the nodes of a simulation: the production state machine, dispatchers,
+/// ingresses and sessions, with clients that publish and consume during faults. Each group also has
+/// a ledger, for the kernel's own clients.
 final class QueueWorkload implements SimWorkload {
 
     private static final int DATA_GROUPS = 3;
 
-    /// Ids of nodes without members begin here, and there are so many.
+    /// The first id and the number of the nodes without replicas.
     static final int FIRST_REMOTE_NODE = 10;
 
     static final int REMOTE_NODES = 2;
 
-    /// Within so long everything is consumed after the last fault.
+    /// All messages must be consumed within this time after the last fault.
     private static final long DRAIN_TIMEOUT_NANOS = 20_000_000_000L;
 
-    /// Entries between two comparisons of the members' states.
+    /// The number of entries between two comparisons of the replicas' states.
     private static final int COMPARE_INTERVAL = 16;
 
     private final LedgerWorkload ledger = new LedgerWorkload();
@@ -59,7 +60,7 @@ final class QueueWorkload implements SimWorkload {
     private final ConsumerChecker consumers;
     private final QueueBugInjector injector;
 
-    /// By node: its present or last life.
+    /// The current or last incarnation of each node.
     private final TreeMap<Integer, SimBroker> brokers = new TreeMap<>();
 
     private final Map<SimHost, List<QueueMachine>> starting = new IdentityHashMap<>();
@@ -73,12 +74,12 @@ final class QueueWorkload implements SimWorkload {
     private long healedNanos;
     private long numbers;
 
-    /// How many nodes have members.
+    /// The number of nodes with replicas.
     private final int nodes;
 
     private boolean quiet;
 
-    /// @param singleVoter one voter
+    /// @param singleVoter whether groups have only one voter
     QueueWorkload(boolean singleVoter, QueueBugInjector injector) {
         this.injector = injector;
         this.nodes = singleVoter ? 1 : 3;
@@ -86,7 +87,8 @@ final class QueueWorkload implements SimWorkload {
         this.consumers = new ConsumerChecker(topology, messageChecker);
     }
 
-    /// No connection between nodes ends by itself, and what comes and goes is left alone by nodes without members.
+    /// Disables random disconnects between nodes, and keeps remote clients off the transient
+    /// queues.
     QueueWorkload quiet() {
         quiet = true;
         return this;
@@ -128,7 +130,7 @@ final class QueueWorkload implements SimWorkload {
         return ++numbers;
     }
 
-    /// Runs `task` after so long, whatever becomes of any node.
+    /// Runs `task` after a delay, regardless of node failures.
     void runAfter(long nanos, Runnable task) {
         Objects.requireNonNull(first).scheduleExternal(nanos, task);
     }
@@ -155,7 +157,7 @@ final class QueueWorkload implements SimWorkload {
         return Objects.requireNonNull(first).nanos();
     }
 
-    /// The node that leads the group, mostly, or one that is up.
+    /// Usually returns the group's leader, otherwise any running node.
     @Nullable SimBroker anyBroker(RandomGenerator random, int group) {
         List<SimBroker> up = new ArrayList<>();
         for (SimBroker broker : brokers.values()) {
@@ -169,14 +171,14 @@ final class QueueWorkload implements SimWorkload {
         return up.isEmpty() ? null : up.get(random.nextInt(up.size()));
     }
 
-    /// Any node that is up.
+    /// Returns any running node.
     @Nullable SimBroker anyBroker(RandomGenerator random) {
         List<SimBroker> up =
                 brokers.values().stream().filter(broker -> broker.host.isAlive()).toList();
         return up.isEmpty() ? null : up.get(random.nextInt(up.size()));
     }
 
-    /// The offset behind the last one that any node shows.
+    /// Returns the offset after the last one that is visible on any node.
     long tail(QueueView stream) {
         long tail = 0;
         for (SimBroker broker : brokers.values()) {
@@ -187,7 +189,7 @@ final class QueueWorkload implements SimWorkload {
         return tail;
     }
 
-    // --- what the kernel's simulation asks -------------------------------------------------------
+    // --- the kernel simulation's callbacks ------------------------------------------------------
 
     @Override
     public List<StateMachine<?, ?>> machines(SimHost host, int group) {
@@ -200,7 +202,7 @@ final class QueueWorkload implements SimWorkload {
         return machines;
     }
 
-    /// Index files of which some are not what was written, but their copies are.
+    /// Opens the index files after corrupting some of them. Their mirrors stay intact.
     private static FileBlockStore files(SimHost host, int group) {
         Disk disk = host.platform().disk();
         RandomGenerator random = host.random();
@@ -220,13 +222,13 @@ final class QueueWorkload implements SimWorkload {
         return new FileBlockStore(host.platform(), group);
     }
 
-    /// Tells the book what is applied, and counts.
+    /// Reports applied commands to the checkers, and verifies the message counts.
     private final class RecordingMachine extends DelegatingQueueMachine {
         private final SimHost host;
         private final QueueMachine queues;
         private final int group;
 
-        /// By queue and lane: up to where the book knows what is there.
+        /// The number up to which the checker knows the messages, by queue and priority.
         private final Map<Long, Long> recordedUpTo = new TreeMap<>();
 
         RecordingMachine(SimHost host, QueueMachine queues, int group) {
@@ -266,7 +268,7 @@ final class QueueWorkload implements SimWorkload {
             recordNewMessages(true);
         }
 
-        /// @param alreadyRecorded whether somebody has noted what is there
+        /// @param alreadyRecorded whether another replica has recorded the current messages
         private void recordNewMessages(boolean alreadyRecorded) {
             for (QueueState queue : queues.queues()) {
                 for (int number : queue.priorities()) {
@@ -319,7 +321,7 @@ final class QueueWorkload implements SimWorkload {
         return offset % COMPARE_INTERVAL == 0 && injector.keepsReplicasIdentical();
     }
 
-    /// Names of index files differ.
+    /// The names of index files differ between replicas.
     @Override
     public boolean hasIdenticalSnapshots() {
         return false;
@@ -368,7 +370,7 @@ final class QueueWorkload implements SimWorkload {
         remoteClients.forEach(SimRemoteClients::drain);
     }
 
-    /// Everything that was stored is consumed, and all members know it.
+    /// Returns whether all stored messages are consumed and all replicas have applied that.
     @Override
     public boolean isSettled() {
         for (int group = 1; group <= DATA_GROUPS; group++) {
@@ -397,7 +399,7 @@ final class QueueWorkload implements SimWorkload {
         return true;
     }
 
-    /// @param left asked only if it is too late
+    /// @param left evaluated only after the deadline
     private void requireBeforeDeadline(String what, Supplier<String> left) {
         if (now() - healedNanos >= DRAIN_TIMEOUT_NANOS) {
             require(false, "%s in time:%n%s", what, left.get());

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// Somebody who always consumes from a queue, as long as that is there: his connections come and go.
+/// A simulated client that consumes from a queue for as long as it exists, and reconnects now and
+/// then.
 final class ReconnectingConsumer {
 
     private static final long MS = 1_000_000;
@@ -18,7 +19,7 @@ final class ReconnectingConsumer {
     private final Supplier<@Nullable SimBroker> broker;
     private @Nullable SimSubscription current;
 
-    /// @param broker where to go
+    /// @param broker supplies the node to connect to
     ReconnectingConsumer(
             QueueWorkload workload,
             QueueView queue,
@@ -30,7 +31,7 @@ final class ReconnectingConsumer {
         this.broker = broker;
     }
 
-    /// Looks after his connection from now on.
+    /// Checks the connection, now and periodically.
     void tick() {
         if (workload.topology().isDeleted(queue.id())) {
             return;

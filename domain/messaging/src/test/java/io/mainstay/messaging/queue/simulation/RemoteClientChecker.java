@@ -10,23 +10,23 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What clients of a [SimRemoteNode] must not notice of leaders that fail and change.
+/// Checks that failovers are transparent to the clients of a [SimRemoteNode]:
 ///
-/// - What is in hand stays there: nobody is given it as well, as long as the connection stands.
-/// - Whatever comes a second time is marked: so may what was acknowledged, if a leader fails that
-///   had not written it down.
-/// - Where one consumer is served, messages come in their order, marked or not.
+/// - An unacked message is not delivered to another consumer while the connection is up.
+/// - Every redelivery is marked. An acked message may be redelivered if the leader fails before
+///   logging the ack.
+/// - A single active consumer receives messages in order, marked or not.
 final class RemoteClientChecker {
 
     private final SimTopology topology;
     private final Map<MessageKey, Ownership> ownerships = new HashMap<>();
 
-    /// By queue that serves one consumer: the last that came for the first time.
+    /// The last sequence delivered for the first time, by single-active-consumer queue.
     private final Map<Long, Long> latest = new HashMap<>();
 
     private record MessageKey(long queue, long sequence) {}
 
-    /// @param owner `null`: it went back
+    /// @param owner `null` if the message was requeued
     private record Ownership(@Nullable SimRemoteSubscription owner, boolean settled) {}
 
     RemoteClientChecker(SimTopology topology) {
@@ -68,12 +68,10 @@ final class RemoteClientChecker {
                 owner);
     }
 
-    /// It is acknowledged.
     void onAcked(SimRemoteSubscription by, QueueView queue, long sequence) {
         ownerships.put(new MessageKey(queue.id(), sequence), new Ownership(by, true));
     }
 
-    /// It went back.
     void onRequeued(QueueView queue, long sequence) {
         ownerships.put(new MessageKey(queue.id(), sequence), new Ownership(null, false));
     }

@@ -13,10 +13,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/// A message whose body says which one it is: the rest of it follows from that.
+/// A message whose body starts with its id. The rest of the body is derived from the id.
 ///
-/// @param queues ids of those that it may be found in, as it was sent, dead or after its delay
-/// @param delayMs 0: none
+/// @param queues the ids of the queues that it may reach: directly, as a dead letter or after its
+///     delay
+/// @param delayMs 0 for no delay
 record SentMessage(
         long id,
         int size,
@@ -41,7 +42,8 @@ record SentMessage(
 
     @Override
     public ByteBuffer properties() {
-        // What is delayed or dead is passed on as persistent as it says of itself.
+        // A delayed or dead-lettered message is republished with the delivery mode in its
+        // properties.
         MessageProperties persistent = MessageProperties.NONE.withDeliveryMode(2);
         return (delayMs == 0 ? persistent : persistent.withHeaders(headers())).bytes();
     }

@@ -48,7 +48,8 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/// One life of a node's messaging: dispatchers, ingresses and sessions of production; readers and event loops are events of the simulation.
+/// One incarnation of a node's messaging, with the production dispatchers, ingresses and sessions.
+/// Reader threads and event loops run as simulation events.
 final class SimBroker implements DispatcherContext, QueueGroupAccess {
 
     static final int MAX_TASK_DELAY_NANOS = 400_000;
@@ -56,7 +57,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     private static final int MAX_READ_NANOS = 3_000_000;
     private static final long TICK_NANOS = 10_000_000;
 
-    /// A change of the topology is known everywhere within so long.
+    /// A topology change reaches all nodes within this time.
     private static final int MAX_TOPOLOGY_DELAY_NANOS = 3_000_000;
 
     final SimHost host;
@@ -75,13 +76,13 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     private final ServedSessionManager served;
     private final UnackedRecovery unackedRecovery;
 
-    /// For clients of this node that read streams from its copy.
+    /// The sessions of this node's clients that read streams from its replica.
     private final RemoteSessionManager replicaSessions;
 
     private final Map<Long, QueueStats> latest = new HashMap<>();
     private TopologyView visibleTopology;
 
-    /// @param machines of the data groups
+    /// @param machines the state machines of the data groups
     SimBroker(SimHost host, QueueWorkload workload, List<QueueMachine> machines, QueueBugInjector injector) {
         this.injector = injector;
         this.host = host;
@@ -118,7 +119,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
         links.onNodeStarted(host.node(), new LinkEndpoint());
     }
 
-    /// As nodes without members reach this one.
+    /// The endpoint through which nodes without replicas reach this one.
     private final class LinkEndpoint implements SimLinks.Endpoint {
         @Override
         public boolean isAlive() {
@@ -146,7 +147,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
         }
     }
 
-    /// Clients of this node need to know nobody else, since they go to the leader themselves.
+    /// Knows no other nodes, because this node's clients connect to the leader themselves.
     private final class LocalReplicaView implements QueueClusterView {
         @Override
         public QueueDispatcher localReplica(int group) {
@@ -225,8 +226,8 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
                                 public void onLeadershipGained(int term) {
                                     messageChecker.onLeaderChange(id);
                                     injector.onLeadershipGained(machine(id));
-                                    // Who leads must not take a queue for gone that it has not
-                                    // heard of.
+                                    // Refresh first: a leader must not treat a queue that it does
+                                    // not know yet as deleted.
                                     refreshTopology();
                                     topology.transientQueue().stream()
                                             .filter(queue -> queue.group() == id)
@@ -267,7 +268,8 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
         return new RoutingQueueSession(this, injector.reader(host.eventLoop(MAX_TASK_DELAY_NANOS)));
     }
 
-    /// Reads from this node's copy, whoever leads. Where that is none to read from, the session is given nothing more.
+    /// Opens a session that reads from the local replica, regardless of the leader. If the replica
+    /// cannot serve reads, the session receives nothing more.
     QueueSession openToReadReplica() {
         return new RoutingQueueSession(new ReplicaGroupAccess(), injector.reader(host.eventLoop(MAX_TASK_DELAY_NANOS)));
     }
@@ -299,14 +301,14 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
         }
     }
 
-    /// What a client commits, as the queues hear of it.
+    /// Returns a client's transaction as the queues receive it.
     Transaction transaction(Transaction original) {
         return injector.transaction(original);
     }
 
     // --- the topology ----------------------------------------------------------------------------
 
-    /// It has changed: this node sees that in a moment.
+    /// Makes a topology change visible to this node after a short delay.
     void onTopologyChanged() {
         host.schedule(host.random().nextInt(MAX_TOPOLOGY_DELAY_NANOS), this::refreshTopology);
     }
@@ -334,12 +336,12 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
                         });
     }
 
-    /// When this node saw that the queue is deleted; far ahead if it did not.
+    /// Returns when this node saw the queue's deletion; a time far in the future if it has not.
     long deletedAtNanos(long queue) {
         return deletedAtNanos.getOrDefault(queue, Long.MAX_VALUE / 2);
     }
 
-    /// Whether it was to delete the queue and could not, which happens once.
+    /// Returns whether this node failed to delete the queue, which happens at most once.
     boolean hasFailedDeletion(long queue) {
         return failedDeletions.contains(queue);
     }
@@ -364,7 +366,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
                 });
     }
 
-    /// By this node's clock.
+    /// Returns the time on this node's clock.
     long nowMs() {
         return host.platform().clock().wallMs();
     }
@@ -424,7 +426,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     @Override
     public void deleteQueue(QueueView view, Runnable done) {
         String problem = workload.consumers().checkDeletion(host, view);
-        // A dispatcher survives an exception of its turn.
+        // Check outside the iteration, because a dispatcher swallows exceptions.
         host.schedule(0, () -> require(problem == null, "%s", problem));
         messageChecker.counts.autoDeleted++;
         delete(view, outcome -> done.run());
@@ -445,7 +447,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
         latest.put(queue.id(), stats);
     }
 
-    /// Of a queue that this node leads, or led.
+    /// Describes a queue that this node leads, or led.
     String describe(long queue) {
         QueueStats stats = latest.getOrDefault(queue, QueueStats.NONE);
         return "%d ready, %d in hand, %d consumers"

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// Connections between nodes with members and [nodes without one][SimRemoteNode]: frames come once
-/// and in order, until a connection ends, with the process at its other end or by itself.
+/// The connections between nodes with replicas and [nodes without][SimRemoteNode]. Frames arrive
+/// exactly once and in order until a connection closes, either because the peer process stops or at
+/// random.
 final class SimLinks {
 
     private static final long MS = 1_000_000;
@@ -22,16 +23,16 @@ final class SimLinks {
     private final QueueWorkload workload;
     private final RandomGenerator random;
 
-    /// By id: the latest life of each node with members.
+    /// The latest incarnation of each node with replicas, by id.
     private final Map<Integer, Endpoint> replicaNodes = new TreeMap<>();
 
     private final List<Connection> connections = new ArrayList<>();
 
-    /// One life of a node.
+    /// One incarnation of a node.
     interface Endpoint {
         boolean isAlive();
 
-        /// Runs something there, unless it has ended.
+        /// Runs a task on the node after a delay, unless the node has stopped.
         void runAfter(long nanos, Runnable task);
 
         void onRequest(int node, ByteBuffer frame);
@@ -47,7 +48,7 @@ final class SimLinks {
         tick();
     }
 
-    /// A node with members has started.
+    /// Called when a node with replicas has started.
     void onNodeStarted(int node, Endpoint endpoint) {
         replicaNodes.put(node, endpoint);
         for (Connection connection : connections) {
@@ -57,7 +58,7 @@ final class SimLinks {
         }
     }
 
-    /// A node without one is there from now on, and knows how many others there are.
+    /// Adds a node without replicas, and connects it to the other nodes.
     void add(int remoteNode, Endpoint nodeEndpoint, int nodes) {
         for (int node = 1; node <= nodes; node++) {
             Connection connection = new Connection(remoteNode, nodeEndpoint, node);
@@ -87,7 +88,7 @@ final class SimLinks {
         return between(self, node).current != null;
     }
 
-    /// When the last connection of that node ended by itself; long ago if none did.
+    /// Returns the time of this node's last random disconnect; a time long ago if there was none.
     long lastDisconnectNanos(int remoteNode) {
         long latest = Long.MIN_VALUE / 2;
         for (Connection connection : connections) {
@@ -117,7 +118,7 @@ final class SimLinks {
         final Endpoint remoteEndpoint;
         final int node;
 
-        /// The life that it leads to; `null` while it is not open.
+        /// The connected incarnation; `null` while the connection is closed.
         @Nullable Endpoint current;
 
         private @Nullable Endpoint next;
@@ -125,7 +126,7 @@ final class SimLinks {
         private long disconnectNanos = Long.MIN_VALUE / 2;
         private int generation;
 
-        /// When the last frame arrives, there and here.
+        /// The arrival time of the last frame, per direction.
         private final long[] arrivalNanos = new long[2];
 
         Connection(int remoteNode, Endpoint remoteEndpoint, int node) {

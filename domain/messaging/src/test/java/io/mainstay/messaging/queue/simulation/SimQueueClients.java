@@ -30,15 +30,16 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// The clients of one data group: one that publishes, one with transactions, and consumers of each queue. They come back when a node ends or leads no more.
+/// The clients of one data group: a publisher, a transactional client, and consumers of each queue.
+/// They reconnect when a node stops or loses leadership.
 final class SimQueueClients {
 
-    /// Bodies of so many bytes go in pieces.
+    /// Bodies of this size are sent as chunks.
     static final int LARGE_BYTES = 1_500;
 
     private static final long MS = 1_000_000;
 
-    /// One group has a backlog whose index goes to files.
+    /// One group gets a backlog whose index spills to files.
     private static final int LONG_BACKLOG_BATCH = 300;
 
     private static final int BACKLOG_BATCH = 40;
@@ -94,7 +95,7 @@ final class SimQueueClients {
         }
     }
 
-    /// Whoever takes what is left.
+    /// Starts consumers that drain the queues.
     void drain() {
         for (Kind kind : Kind.values()) {
             if (!Kind.REMOTE_KINDS.contains(kind)) {
@@ -103,7 +104,7 @@ final class SimQueueClients {
         }
     }
 
-    /// Whether somebody has seen all streams to their ends.
+    /// Returns whether every stream has been read to its end.
     boolean areStreamsFullyRead() {
         return Kind.STREAMS.stream().allMatch(this::isFullyRead);
     }
@@ -130,7 +131,7 @@ final class SimQueueClients {
                 });
     }
 
-    /// A node that is up: the one that seems to lead, or any.
+    /// Returns a running node: the presumed leader, or any other.
     @Nullable SimBroker broker() {
         SimBroker current = assumedLeader;
         if (current == null
@@ -195,7 +196,8 @@ final class SimQueueClients {
         };
         Set<QueueView> targets = new LinkedHashSet<>();
         targets.add(queue(kinds[random.nextInt(kinds.length)]));
-        // Not with the one that refuses: its publisher hears nothing of the others.
+        // Do not combine with the rejecting queue: a rejection hides the outcome for the other
+        // queues.
         if (random.nextInt(4) == 0 && !targets.contains(queue(Kind.SHORT))) {
             targets.add(queue(kinds[random.nextInt(kinds.length - 1)]));
         }
@@ -232,7 +234,7 @@ final class SimQueueClients {
         return into;
     }
 
-    /// Sent again until somebody says what became of it: the queues take it once.
+    /// Retries the publish until it has an outcome. The queues store it only once.
     private void publishIdempotent() {
         List<QueueView> targets = targets();
         Set<Long> found = new LinkedHashSet<>();
@@ -255,7 +257,7 @@ final class SimQueueClients {
 
     private void send(SentMessage message, List<QueueView> targets) {
         SimBroker at = broker();
-        // In an array, for the lambdas: what came of a node that ended is never heard.
+        // An array, so that the lambdas can update it. A node that stops never reports an outcome.
         boolean[] completed = {false};
         if (at != null) {
             QueueSession session = at.open();
@@ -283,7 +285,7 @@ final class SimQueueClients {
                 });
     }
 
-    /// Two pieces in entries of their own: one of them may get lost.
+    /// Sends two chunks in separate entries, so that one may be lost.
     private void publishLarge() {
         SimBroker at = broker();
         if (at == null) {
@@ -365,7 +367,7 @@ final class SimQueueClients {
 
     // --- transactions ----------------------------------------------------------------------------
 
-    /// Takes a message and settles it together with a new one.
+    /// Gets a message, then acks it and publishes a new one in one transaction.
     private void transact() {
         SimBroker at = broker();
         if (at == null) {
@@ -422,7 +424,7 @@ final class SimQueueClients {
 
     // --- consuming -------------------------------------------------------------------------------
 
-    /// Somebody who reads a stream, again and again.
+    /// A client that reads a stream repeatedly.
     private final class Reader {
         private final QueueView stream;
         private @Nullable SimStreamConsumer current;

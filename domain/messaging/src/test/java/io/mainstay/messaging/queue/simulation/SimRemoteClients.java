@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// Clients of one data group at a [SimRemoteNode]: whatever happens to its leaders, everything that
-/// they ask is answered as if nothing had.
+/// The clients of one data group on a [SimRemoteNode]. All their requests must succeed, whatever
+/// happens to the group's leaders.
 final class SimRemoteClients {
 
     private static final long MS = 1_000_000;
@@ -55,12 +55,12 @@ final class SimRemoteClients {
         }
     }
 
-    /// Consumers take what is left.
+    /// Lets the consumers drain the queues.
     void drain() {
         subscribers.forEach(Subscriber::reconnect);
     }
 
-    /// Whether something has no answer yet.
+    /// Returns whether any publish has no outcome yet.
     boolean hasUnconfirmed() {
         return !unconfirmed.isEmpty();
     }
@@ -94,7 +94,8 @@ final class SimRemoteClients {
         publisher.flush();
     }
 
-    /// Uses the queue that somebody deletes and declares anew, which the group's leader may not have heard of yet, or not any more.
+    /// Uses the queue that is repeatedly deleted and redeclared, which the group's leader may not
+    /// know yet, or any more.
     private void useTransientQueue() {
         SimTopology topology = workload.topology();
         QueueView queue = topology.transientQueue(topology.view(), group, DeletionCause.DELETED);
@@ -144,7 +145,7 @@ final class SimRemoteClients {
         workload.messageChecker().onPublishOutcome(id, outcome);
     }
 
-    /// Takes a message and settles it together with a new one.
+    /// Gets a message, then acks it and publishes a new one in one transaction.
     private void transact() {
         QueueView queue = workload.topology().queue(group, Kind.FAR);
         QueueSession session = node.open();
@@ -185,7 +186,7 @@ final class SimRemoteClients {
                 .formatted(node.id, group, unconfirmed);
     }
 
-    /// Consumes from a queue, with a new connection now and then.
+    /// Consumes from a queue, and reconnects now and then.
     private final class Subscriber {
         private final QueueView queue;
         private SimRemoteSubscription current;

@@ -27,12 +27,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// A node that has no member of any raft group and does not fail: its clients use queues that others lead, whoever does.
+/// A node that hosts no replicas and never fails. Its clients use queues on whichever node leads
+/// them.
 final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLinks.Endpoint {
 
     private static final long MS = 1_000_000;
 
-    /// Longer than a run.
+    /// Longer than a simulation run.
     private static final long TIMEOUT_MS = 600_000;
 
     private static final int MAX_TASK_DELAY_NANOS = 400_000;
@@ -50,7 +51,7 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
     private final ProposalBufferPool buffers = new ProposalBufferPool();
     private final UploadIdGenerator uploadIds;
 
-    /// @param nodes how many others have members, with ids from 1 on
+    /// @param nodes the number of nodes with replicas, whose ids start at 1
     SimRemoteNode(int id, QueueWorkload workload, SimLinks links, int nodes, RandomGenerator random) {
         this.id = id;
         this.workload = workload;
@@ -78,9 +79,9 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
         workload.runAfter(TICK_NANOS, this::tick);
     }
 
-    /// Runs one task after the other, each a moment later.
+    /// Returns an executor that runs tasks sequentially, each after a short delay.
     Executor executor() {
-        // In an array, for the lambda.
+        // An array, so that the lambda can update it.
         long[] last = {0};
         return task -> {
             last[0] = Math.max(last[0], workload.now() + random.nextInt(MAX_TASK_DELAY_NANOS));
@@ -92,12 +93,13 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
         return new RoutingQueueSession(this, executor());
     }
 
-    /// Whether a connection of this node was cut so lately that others may have been given what its clients have in hand.
+    /// Returns whether this node was disconnected so recently that its clients' unacked messages
+    /// may have been redelivered.
     boolean wasRecentlyDisconnected() {
         return workload.now() - links.lastDisconnectNanos(id) < 4_000 * MS;
     }
 
-    // --- the connections to others ---------------------------------------------------------------
+    // --- connections to other nodes -------------------------------------------------------------
 
     @Override
     public boolean isAlive() {
@@ -125,9 +127,9 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
         served.onDisconnected(node);
     }
 
-    // --- what it knows ---------------------------------------------------------------------------
+    // --- cluster view ---------------------------------------------------------------------------
 
-    /// Often enough it is the wrong one.
+    /// Returns a random node, which is often not the leader.
     @Override
     public Leader leader(int group) {
         return new Leader(1 + random.nextInt(nodes), 0);
@@ -148,7 +150,7 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
         return workload.topology().view().queue(queue) != null;
     }
 
-    // --- the ways to queues ----------------------------------------------------------------------
+    // --- access to queues -----------------------------------------------------------------------
 
     @Override
     public QueueIngress ingress(int group) {
@@ -176,7 +178,7 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
         throw new UnsupportedOperationException();
     }
 
-    /// What such a node leads.
+    /// The backend of a node that leads no group.
     private static final class EmptyBackend implements ServedSessionManager.Backend {
         @Override
         public boolean isLeader(int group) {

@@ -15,8 +15,7 @@ import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/// A consumer at a [SimRemoteNode], which never hears that it was cancelled, unless its queue is
-/// deleted.
+/// A consumer on a [SimRemoteNode]. It must never be cancelled unless its queue is deleted.
 final class SimRemoteSubscription implements DeliveryListener {
 
     private static final long MS = 1_000_000;
@@ -114,7 +113,7 @@ final class SimRemoteSubscription implements DeliveryListener {
             workload.remoteChecker().onRequeued(queue, sequence);
             consumer.settle(sequence, sequence, Settlement.REQUEUE);
         } else {
-            // Looks at it again later.
+            // Keep the message unacked and decide again later.
             workload.runAfter(200 * MS, () -> settle(sequence));
         }
     }

@@ -20,7 +20,8 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/// Somebody who reads a stream from some offset on: sees each one that is retained, once, in order, and begins where he wanted to.
+/// A client that reads a stream from some offset. Checks that it starts where requested and
+/// receives each retained offset once, in order.
 final class SimStreamConsumer implements DeliveryListener {
 
     private static final long MS = 1_000_000;
@@ -35,7 +36,7 @@ final class SimStreamConsumer implements DeliveryListener {
     private final StreamOffset from;
     private final QueueConsumer consumer;
 
-    /// Whether the node's own copy is read, whoever leads.
+    /// Whether it reads from the local replica, regardless of the leader.
     private final boolean readsReplica;
 
     private final TreeSet<Long> unacked = new TreeSet<>();
@@ -44,7 +45,7 @@ final class SimStreamConsumer implements DeliveryListener {
     private long tailWhenSubscribed;
     private boolean closed;
 
-    /// The offset that came last, -1: none.
+    /// The last offset received; -1 for none.
     private long last = -1;
 
     SimStreamConsumer(
@@ -96,7 +97,7 @@ final class SimStreamConsumer implements DeliveryListener {
         return readsReplica;
     }
 
-    /// The offset that came last, -1: none.
+    /// Returns the last offset received; -1 for none.
     long last() {
         return last;
     }

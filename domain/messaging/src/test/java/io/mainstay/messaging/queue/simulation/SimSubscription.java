@@ -22,14 +22,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// A consumer on a connection of its own: acknowledges, returns, rejects or keeps what it gets, until its connection ends or its time is over. Some do so in
-/// transactions. When faults are over it acknowledges everything, in the end.
+/// A consumer with its own connection. It acks, requeues, rejects or keeps its messages until the
+/// connection closes or the consumer timeout fires. Some consumers use transactions. After the
+/// faults have ended, it eventually acks everything.
 final class SimSubscription implements DeliveryListener {
 
     private static final long MS = 1_000_000;
     private static final long DELETE_TIMEOUT_MS = 3_000;
 
-    /// When faults are over, a transaction returns one message in so many, so often.
+    /// Once the faults have ended, a transaction requeues one in this many messages, up to
+    /// `MAX_REQUEUES` times.
     private static final int REQUEUE_ONE_IN = 8;
 
     private static final int MAX_REQUEUES = 3;
@@ -49,13 +51,13 @@ final class SimSubscription implements DeliveryListener {
     private long servedNanos;
     private int servedInTerm = -1;
 
-    /// What is in hand, and the term that it was delivered in.
+    /// The unacked messages, with the term in which each was delivered.
     private final TreeMap<Long, Integer> unacked = new TreeMap<>();
 
-    /// When it came, of what is never settled.
+    /// The delivery times of the messages that it never settles.
     private final TreeMap<Long, Long> neverSettled = new TreeMap<>();
 
-    /// How often it returned what, since faults are over.
+    /// The requeue count of each message since the faults ended.
     private final Map<Long, Integer> requeueCounts = new HashMap<>();
 
     SimSubscription(QueueWorkload workload, SimBroker broker, QueueView queue, RandomGenerator random) {
@@ -95,7 +97,7 @@ final class SimSubscription implements DeliveryListener {
         return closed || !broker.host.isAlive();
     }
 
-    /// Whether it has heard that it is.
+    /// Returns whether the subscription was confirmed.
     boolean isSubscribed() {
         return subscribedNanos >= 0;
     }
@@ -108,7 +110,7 @@ final class SimSubscription implements DeliveryListener {
         return subscribedInTerm;
     }
 
-    /// When it got something last.
+    /// Returns the time of its last delivery.
     long servedNanos() {
         return servedNanos;
     }
@@ -117,12 +119,12 @@ final class SimSubscription implements DeliveryListener {
         return servedInTerm;
     }
 
-    /// What is in hand goes back.
+    /// Closes the connection, which requeues the unacked messages.
     void close() {
         if (closed) {
             return;
         }
-        // What it heard last may be of an earlier term.
+        // Its last event may date from an earlier term.
         boolean counted =
                 subscribedInTerm >= 0
                         && subscribedInTerm == broker.host.leadingTerm(queue.group())
@@ -140,7 +142,7 @@ final class SimSubscription implements DeliveryListener {
         }
     }
 
-    /// A deletion that fails is made up for.
+    /// Allows time for the retry of a failed deletion.
     private void onClosed(int consumerChanges, boolean counted) {
         if (counted && broker.hasFailedDeletion(queue.id())) {
             broker.host.schedule(DELETE_TIMEOUT_MS * MS, () -> checkAutoDeleted(consumerChanges));
@@ -173,7 +175,7 @@ final class SimSubscription implements DeliveryListener {
     @Override
     public void onDelivery(QueueConsumer source, Delivery delivery) {
         if (closed) {
-            // Its connection has ended: nobody sees it.
+            // The connection is closed, so the client never sees this delivery.
             return;
         }
         int term = broker.host.leadingTerm(queue.group());
@@ -209,7 +211,7 @@ final class SimSubscription implements DeliveryListener {
         return workload.topology().kindOf(queue.id()) == Kind.TIMED;
     }
 
-    /// Never settles it: the queue takes it back.
+    /// Leaves the message unacked, so that the consumer timeout must fire.
     private void neverSettle(long sequence, int term) {
         neverSettled.put(sequence, broker.host.nanos());
         long max = SimTopology.TIMEOUT_MS + SimTopology.MAX_CLOCK_SKEW_MS;
@@ -249,7 +251,7 @@ final class SimSubscription implements DeliveryListener {
             workload.consumers().onReleased(reader, queue, sequence);
             settle(sequence, term, Settlement.REJECT);
         } else {
-            // Looks at it again later.
+            // Keep the message unacked and decide again later.
             broker.host.schedule(300 * MS, () -> settle(sequence));
         }
     }
@@ -280,7 +282,7 @@ final class SimSubscription implements DeliveryListener {
         }
     }
 
-    /// @param settled with the term that each was delivered in
+    /// @param settled the sequences, with the term in which each was delivered
     private void commit(TreeMap<Long, Integer> settled, Settlement settlement) {
         workload.messageChecker().counts.settledInTransactions += settled.size();
         session.commit(
@@ -315,7 +317,7 @@ final class SimSubscription implements DeliveryListener {
                 timeoutMs);
         Long since = neverSettled.remove(sequence);
         if (closed || since == null) {
-            // It has ended, or settled this one in the last moment.
+            // The consumer has closed, or settled this message just in time.
             return;
         }
         long ms = (broker.host.nanos() - since) / MS;

@@ -23,49 +23,50 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The queues of a simulation: one of each kind in each data group that is there from the beginning, a delayed exchange that leads to a plain one, and some
-/// that come and go. The nodes share its newest state and see it a moment later; how it is replicated is the simulation of the topology's own.
+/// The queues of a simulation. Each data group has one permanent queue of each kind, a delayed
+/// exchange bound to a plain queue, and some transient queues. All nodes share the latest topology
+/// and see it after a short delay; the topology's own simulation covers its replication.
 final class SimTopology {
 
-    /// What a queue that stays is there for.
+    /// The purpose of a permanent queue.
     enum Kind {
         /// Consumed at once.
         PLAIN,
-        /// Of type quorum: what came back too often is dead.
+        /// A quorum queue, which dead-letters messages that are requeued too often.
         QUORUM,
-        /// Messages are dead after a while.
+        /// Dead-letters messages after a TTL.
         TTL,
         PRIORITY,
-        /// Refuses messages when it is full.
+        /// Rejects publishes when it is full.
         SHORT,
-        /// Where the dead go.
+        /// Receives the dead letters.
         DEAD,
-        /// Consumed when the faults are over.
+        /// Consumed only after the faults have ended.
         BACKLOG,
-        /// Consumers who keep a delivery lose it.
+        /// Has a consumer timeout.
         TIMED,
-        /// One consumer is served.
+        /// Has a single active consumer.
         SINGLE,
-        /// Used by clients of nodes without members only.
+        /// Used only by clients on nodes without replicas.
         FAR,
-        /// Likewise, and one consumer is served.
+        /// Like [#FAR], with a single active consumer.
         FAR_SINGLE,
-        /// A stream that keeps some bytes.
+        /// A stream with size retention.
         STREAM,
-        /// A stream that keeps what is young.
+        /// A stream with age retention.
         AGED;
 
         static final Set<Kind> REMOTE_KINDS = EnumSet.of(FAR, FAR_SINGLE);
         static final Set<Kind> STREAMS = EnumSet.of(STREAM, AGED);
     }
 
-    /// Why a queue that comes and goes goes.
+    /// The reason why a transient queue is deleted.
     enum DeletionCause {
         /// A client deletes it.
         DELETED,
-        /// Nobody consumes any more.
+        /// Its last consumer has ended.
         AUTO_DELETED,
-        /// Nobody used it for a while.
+        /// It was unused for its expiry time.
         EXPIRED
     }
 
@@ -74,7 +75,7 @@ final class SimTopology {
     static final long STREAM_BYTES = 2_000;
     static final long STREAM_AGE_MS = 2_000;
 
-    /// A node's clock is so far off another's, and jumps so far, at most.
+    /// The maximum skew between two nodes' clocks, and the maximum clock jump.
     static final long MAX_CLOCK_SKEW_MS = 1_000;
 
     final int groups;
@@ -135,7 +136,7 @@ final class SimTopology {
         view = machines.view();
     }
 
-    /// A name whose slot lies in the group.
+    /// Returns a name whose slot belongs to the group.
     private String nameInGroup(int group, String prefix) {
         for (int i = 0; ; i++) {
             String name = prefix + "-" + i;
@@ -154,7 +155,7 @@ final class SimTopology {
         machines.assertApplied(declare(name, new FieldTable(all)));
     }
 
-    /// The newest.
+    /// Returns the latest topology.
     TopologyView view() {
         return view;
     }
@@ -163,7 +164,7 @@ final class SimTopology {
         return Objects.requireNonNull(Objects.requireNonNull(byGroup.get(group)).get(kind));
     }
 
-    /// `null` for what waits at a delayed exchange and for what comes and goes.
+    /// Returns `null` for a delayed exchange's internal queue and for transient queues.
     @Nullable Kind kindOf(long queue) {
         return kinds.get(queue);
     }
@@ -177,14 +178,14 @@ final class SimTopology {
         return Objects.requireNonNull(delayed.get(group));
     }
 
-    // --- what comes and goes ---------------------------------------------------------------------
+    // --- transient queues -----------------------------------------------------------------------
 
-    /// The name of the queue of the group that goes for that reason.
+    /// Returns the name of the group's transient queue with this deletion cause.
     String transientQueue(int group, DeletionCause cause) {
         return nameInGroup(group, cause.name().toLowerCase(Locale.ROOT));
     }
 
-    /// That queue, as somebody sees it who has that view; `null` if it is not there.
+    /// Returns that queue in the given view; `null` if it does not exist there.
     @Nullable QueueView transientQueue(TopologyView snapshot, int group, DeletionCause cause) {
         return Objects.requireNonNull(snapshot.vhost(TopologyFixture.VHOST)).queue(transientQueue(group, cause));
     }
@@ -207,17 +208,17 @@ final class SimTopology {
         deleted.add(queue.id());
     }
 
-    /// `null` for a queue that stays.
+    /// Returns `null` for a permanent queue.
     @Nullable DeletionCause deletionCauseOf(long queue) {
         return deletionCauses.get(queue);
     }
 
-    /// It was there, and is deleted.
+    /// Returns whether the queue existed and was deleted.
     boolean isDeleted(long queue) {
         return deleted.contains(queue);
     }
 
-    /// All that are there and may go.
+    /// Returns all existing transient queues.
     List<QueueView> transientQueue() {
         return Objects.requireNonNull(view.vhost(TopologyFixture.VHOST)).queues().stream()
                 .filter(queue -> deletionCauses.containsKey(queue.id()))

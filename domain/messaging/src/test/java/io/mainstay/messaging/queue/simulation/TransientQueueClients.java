@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// The clients of the queues of a data group that come and go: declare them, publish, consume for a while, purge and delete.
+/// The clients of a data group's transient queues. They declare, publish, consume for a while,
+/// purge and delete.
 final class TransientQueueClients {
 
     private static final long MS = 1_000_000;
@@ -51,7 +52,7 @@ final class TransientQueueClients {
                 });
     }
 
-    /// What goes by itself does so; the others are consumed.
+    /// Lets expiring queues expire, and drains the others.
     void drain() {
         for (QueueView queue : topology.transientQueue()) {
             if (queue.group() == group) {
@@ -92,7 +93,7 @@ final class TransientQueueClients {
         }
     }
 
-    /// Publishes as soon as the node knows the queue.
+    /// Declares the queue, and publishes as soon as the node knows it.
     private void declare(SimBroker node, DeletionCause cause) {
         QueueView declared = workload.declare(group, cause);
         node.onTopologyChanged();
@@ -164,7 +165,7 @@ final class TransientQueueClients {
         markPurgedWhilePending(node, queue, completed);
     }
 
-    /// As long as nobody knows whether it is done.
+    /// Until the purge has completed, it may remove any message sent so far.
     private void markPurgedWhilePending(SimBroker node, QueueView queue, boolean[] completed) {
         if (!completed[0]) {
             messageChecker.mayBePurged(queue);
@@ -201,7 +202,7 @@ final class TransientQueueClients {
         node.host.afterExternalCall();
     }
 
-    /// Who does not lead it knows no such queue.
+    /// A node that is not the leader does not know the queue.
     private boolean isLeader(SimBroker node, QueueView queue) {
         return node.host.leadingTerm(queue.group()) >= 0;
     }

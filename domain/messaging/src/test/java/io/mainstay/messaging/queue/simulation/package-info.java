@@ -1,3 +1,4 @@
-/// Queues, dispatchers and sessions in the deterministic simulation of the kernel. Start with [io.mainstay.messaging.queue.simulation.QueueWorkload].
+/// Runs queues, dispatchers and sessions in the kernel's deterministic simulation. Start at
+/// [io.mainstay.messaging.queue.simulation.QueueWorkload].
 @org.jspecify.annotations.NullMarked
 package io.mainstay.messaging.queue.simulation;

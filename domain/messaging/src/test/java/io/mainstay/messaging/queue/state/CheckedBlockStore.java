@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Blocks in a map, where now and then one cannot be written. Whoever asks for a block that was freed fails.
+/// An in-memory block store whose writes fail periodically. Reading a freed block fails the test.
 final class CheckedBlockStore implements BlockStore {
 
     private final Map<Long, long[]> blocks = new HashMap<>();
@@ -18,12 +18,12 @@ final class CheckedBlockStore implements BlockStore {
     private long last;
     private int puts;
 
-    /// @param failsEvery how many blocks are asked for until one is not taken; 0: never
+    /// @param failsEvery every n-th write fails; 0 for never
     CheckedBlockStore(int failsEvery) {
         this.failsEvery = failsEvery;
     }
 
-    /// The same blocks, as another process would find them.
+    /// Returns the same blocks, as another process would find them.
     CheckedBlockStore copy() {
         CheckedBlockStore copy = new CheckedBlockStore(failsEvery);
         copy.blocks.putAll(blocks);

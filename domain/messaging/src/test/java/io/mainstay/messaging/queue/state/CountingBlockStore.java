@@ -9,17 +9,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Blocks by handle, as long as they are in use.
+/// An in-memory block store that keeps blocks by handle until they are freed.
 final class CountingBlockStore implements BlockStore {
 
     final Map<Long, long[]> blocks = new HashMap<>();
 
-    /// How many were put in all, and how often one was asked for.
+    /// The total numbers of writes and reads.
     long putCount;
 
     int getCount;
 
-    /// Takes nothing as long as the disk is full.
+    /// Simulates a full disk: all writes fail.
     boolean full;
 
     @Override

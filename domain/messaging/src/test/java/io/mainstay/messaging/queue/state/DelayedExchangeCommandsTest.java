@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Commands of delayed exchanges, and what a snapshot keeps of them.
+/// Tests the commands of delayed exchanges, and their state in snapshots.
 class DelayedExchangeCommandsTest {
 
     private static final long QUEUE = 1;

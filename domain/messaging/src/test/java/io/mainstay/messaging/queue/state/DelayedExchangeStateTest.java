@@ -18,8 +18,9 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 
-/// Generated histories of one delayed exchange against a sorted set, with tables and blocks so small that there are many levels; a snapshot of any moment
-/// goes on the same way.
+/// Compares generated histories of one delayed exchange with a sorted set. Tables and blocks are
+/// small enough to produce many levels. A snapshot from any point must behave identically
+/// afterwards.
 class DelayedExchangeStateTest {
 
     private static final Timers.Sizing SMALL = new Timers.Sizing(8, 5);
@@ -34,7 +35,7 @@ class DelayedExchangeStateTest {
         DelayedExchangeState state = new DelayedExchangeState(ID, SMALL, blocks, chunkedBodies);
         TreeSet<DelayedMessage> model = new TreeSet<>();
         long now = 0;
-        // How much more comes than goes, so that the history grows and shrinks.
+        // The bias of additions over removals, so that the backlog grows and shrinks.
         int addBias = 14;
         for (int step = 1; step <= 10_000; step++) {
             now += random.nextInt(3);

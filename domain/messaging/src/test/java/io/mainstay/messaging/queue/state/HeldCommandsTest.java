@@ -23,7 +23,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// Transactions in parts: what is seen of them, and long queues whose messages do not come in the order of their addresses.
+/// Tests multi-entry transactions: their visibility, and long queues whose messages are not in
+/// address order.
 class HeldCommandsTest {
 
     private static final long QUEUE = 7;
@@ -166,7 +167,8 @@ class HeldCommandsTest {
         assertThat(publish.targets()).containsExactly(QUEUE, 200);
     }
 
-    /// Messages and transactions side by side, several blocks of them; what is named of bodies is always what waits.
+    /// Mixes publishes and transactions over several blocks. The reported payloads must always
+    /// match the unsettled messages.
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void payloadsOfLongQueueAreReportedInAnyAddressOrder(long seed) {
@@ -203,7 +205,7 @@ class HeldCommandsTest {
                     held.remove(transaction);
                 }
                 case 3 -> {
-                    // Consumers are slower for most of the time, and catch up now and then.
+                    // Consumers are usually slower, and catch up now and then.
                     int max = random.nextInt(20) == 0 ? live.size() : count;
                     for (int i = 0; i < max && !live.isEmpty(); i++) {
                         Long near = live.ceilingKey(live.firstKey() + random.nextInt(3));

@@ -14,7 +14,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// What a queue does with messages of publishers that number them, beside the histories of [QueueMachineTest].
+/// Tests the deduplication of idempotent publishes. Complements the generated histories of
+/// [QueueMachineTest].
 class IdempotentPublishTest {
 
     private static final long QUEUE = 7;

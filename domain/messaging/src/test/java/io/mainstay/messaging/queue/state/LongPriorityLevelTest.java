@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/// Streams of many blocks, most of them in the store, against a model that keeps every entry in a list: cut off at the head, and asked by time and size.
+/// Compares streams of many blocks, most of them in the store, with a model that keeps all entries
+/// in a list. Covers truncation and lookups by time and size.
 class LongPriorityLevelTest {
 
     private static final long STREAM = 7;

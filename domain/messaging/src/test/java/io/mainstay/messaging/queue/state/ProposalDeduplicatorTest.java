@@ -13,7 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Entries that their sender sends again: each happens once, in order, and is answered as it was.
+/// Tests retried log entries: each is applied once and in order, and a duplicate gets the original
+/// replies.
 class ProposalDeduplicatorTest {
 
     private static final long QUEUE = 7;
@@ -67,7 +68,7 @@ class ProposalDeduplicatorTest {
                         PublishReply.REJECTED,
                         PublishReply.REJECTED);
         machine = copy();
-        // There is room now, and it does not count.
+        // The queue has space now, but that must not change the reply.
         machine.apply(offset++, 0, new QueueCommand.Open(QUEUE, -1, -1));
         assertThat(entry(SENDER, 1, 2)).isEqualTo(first);
         assertThat(entry(SENDER, 2, 3)).isEqualTo(second);

@@ -25,12 +25,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/// Generated histories against a model that keeps every message in a list; a snapshot of any moment goes on the same way.
+/// Compares generated histories with a model that keeps all messages in a list. A snapshot from any
+/// point must behave identically afterwards.
 class QueueMachineTest {
 
     private static final int QUEUES = 4;
 
-    /// The lowest ones, and those around the change of a sequence's sign.
+    /// The lowest priorities, and those around which a sequence changes its sign.
     private static final int[] PRIORITIES = {0, 1, 127, 128, 255};
 
     private static final int STORED_BYTES = 100;
@@ -40,9 +41,9 @@ class QueueMachineTest {
     private static final long PROCESS = 77;
     private static final int TRANSACTIONS = 3;
 
-    /// A message of the model, by sequence.
+    /// A message in the model, which keys them by sequence.
     ///
-    /// @param chunks address and bytes of each in turn, of a large one
+    /// @param chunks for a large message, pairs of chunk address and size
     private record Message(long address, int bodyBytes, List<Long> chunks) {}
 
     private static final class Model {
@@ -51,13 +52,13 @@ class QueueMachineTest {
         final Map<Long, Long> limits = new TreeMap<>();
         final Map<Long, Map<Long, Integer>> returns = new TreeMap<>();
 
-        /// Bodies that are still coming, by upload: address and bytes of each piece in turn.
+        /// The chunks of uploads in progress, by upload, as pairs of address and size.
         final Map<Long, List<Long>> uploads = new TreeMap<>();
 
         /// Commands of transactions that are not committed yet.
         final Map<Long, List<QueueCommand>> held = new TreeMap<>();
 
-        /// What queues took of publishers that number their messages: publisher and sequence, by queue.
+        /// The idempotent publishes that each queue has stored, as publisher and sequence.
         final Map<Long, Set<String>> storedIds = new TreeMap<>();
     }
 
@@ -122,7 +123,7 @@ class QueueMachineTest {
             case 15 -> {
                 long transaction = random.nextInt(TRANSACTIONS);
                 int there = model.held.getOrDefault(transaction, List.of()).size();
-                // Another number than there are: nothing of it happens.
+                // A wrong command count, so nothing is applied.
                 yield new QueueCommand.CommitHeld(
                         PROCESS, transaction, random.nextInt(8) == 0 ? there - 1 : there);
             }
@@ -130,7 +131,7 @@ class QueueMachineTest {
         };
     }
 
-    /// A sequence of a queue never means another queue: the ids of real ones are not used twice.
+    /// A queue's sequence never refers to another queue, because real queue ids are not reused.
     private static boolean settledLater(Model model, long queue) {
         return model.held.values().stream()
                 .flatMap(List::stream)
@@ -148,7 +149,7 @@ class QueueMachineTest {
         return new Publish(address + 1_000, STORED_BYTES, random.nextInt(90), -1, targets);
     }
 
-    /// Few publishers and few numbers, so that many come again.
+    /// Uses few publishers and sequences, to produce many duplicates.
     private static QueueCommand once(RandomGenerator random, QueueCommand publish) {
         return new QueueCommand.Once("p" + random.nextInt(3), random.nextInt(300), publish);
     }
@@ -157,7 +158,7 @@ class QueueMachineTest {
             RandomGenerator random, Model model, long queue, long address) {
         long upload = random.nextInt(UPLOADS);
         int there = model.uploads.getOrDefault(upload, List.of()).size() / 2;
-        // One more than there are: then it is refused.
+        // One chunk too many, so the message is rejected.
         int chunks = there + (random.nextInt(10) == 0 ? 1 : 0);
         long[] targets = {queue, 0, (queue + 1) % QUEUES, 1};
         return new QueueCommand.PublishChunked(
@@ -275,7 +276,7 @@ class QueueMachineTest {
                         && model.uploads.get(large.upload()).size() == 2 * large.chunks();
     }
 
-    /// @param id of a publisher that numbers its messages, otherwise empty
+    /// @param id the publisher and sequence of an idempotent publish, otherwise empty
     private static void apply(Model model, QueueCommand command, String id) {
         if (command instanceof Publish publish) {
             publish(model, publish, List.of(), id);
@@ -347,7 +348,8 @@ class QueueMachineTest {
         comparePayloads(machine, model);
     }
 
-    /// What is named of any range is what the model's messages have there; a body is counted for each queue.
+    /// The payloads reported for any range must match the model's messages. A payload is counted
+    /// once per queue.
     private static void comparePayloads(QueueMachine machine, Model model) {
         TreeMap<Long, Integer> all = new TreeMap<>();
         long counted = 0;

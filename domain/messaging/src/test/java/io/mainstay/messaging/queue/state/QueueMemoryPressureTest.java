@@ -15,7 +15,8 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/// Queues whose indexes have little of the heap together, beside the same queues that have all of it: both hold the same.
+/// Compares queues whose indexes share a small heap budget with the same queues without a limit.
+/// Their contents must be equal.
 class QueueMemoryPressureTest {
 
     private static final int QUEUES = 8;
@@ -56,7 +57,7 @@ class QueueMemoryPressureTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     void contentsMatchUnlimitedMachine(long seed) {
         RandomGenerator random = new SplittableRandom(seed);
-        // What other machines of the node take.
+        // The heap used by the node's other state machines.
         long others = 0;
         for (int round = 0; round < 150; round++) {
             long wanted = new long[] {0, BUDGET_BYTES, 3 * BUDGET_BYTES}[random.nextInt(3)];
@@ -94,7 +95,7 @@ class QueueMemoryPressureTest {
             }
             case 1 -> apply(new QueueCommand.Truncate(queue, between(random, level)));
             case 2 -> {
-                // What keeps up is settled as it comes.
+                // Consumers that keep up settle each message as it arrives.
                 for (int i = random.nextInt(1_000); i > 0; i--) {
                     publish(queue);
                     settle(queue, level.tail() - 1, level.tail() - 1);
@@ -132,7 +133,7 @@ class QueueMemoryPressureTest {
                 : random.nextLong(level.floor(), level.tail());
     }
 
-    /// The blocks stay where they are, the rest comes from a snapshot.
+    /// Keeps the stored blocks, and restores everything else from a snapshot.
     private void restart() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         limited.snapshot(
@@ -158,8 +159,8 @@ class QueueMemoryPressureTest {
             limited.publish(0);
             max = Math.max(max, memory.used());
         }
-        // Of each queue: a block of 64 entries and one that grows to it, and what is known of those
-        // in the store.
+        // Per queue: one block of 64 entries, the active block of up to 64, and the summaries of
+        // the stored blocks.
         long each = 2 * EntryIndex.CRITICAL_PRESSURE_BLOCK_ENTRIES * 32 + 3_000 / EntryIndex.CRITICAL_PRESSURE_BLOCK_ENTRIES * 128;
         assertThat(max).isLessThan(2 * BUDGET_BYTES + many * each * 5 / 4);
         assertThat(limited.digest()).isEqualTo(unlimited.digest());

@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/// A window against a set of everything that came.
+/// Compares a window with a set of all received sequences.
 class SequenceWindowTest {
 
     private static final int SIZE = SequenceWindow.SIZE;
@@ -71,7 +71,7 @@ class SequenceWindowTest {
         assertThat(other.has(Long.MAX_VALUE - SIZE + 1)).isFalse();
     }
 
-    /// The number behind the highest one there is does not exist: counting up to it must end.
+    /// Long.MAX_VALUE has no successor, so a loop that counts up to it must still terminate.
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void acceptsConsecutiveSequencesUpToLongMax() {

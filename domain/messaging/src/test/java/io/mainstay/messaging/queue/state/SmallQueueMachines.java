@@ -3,7 +3,8 @@ package io.mainstay.messaging.queue.state;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.timer.Timers;
 
-/// Machines whose delayed exchanges write runs and merge them after a few messages, and whose queues have next to no heap for their indexes.
+/// Creates state machines whose delayed exchanges write and merge runs after a few messages, and
+/// whose queues have almost no heap for their indexes.
 public final class SmallQueueMachines {
 
     private SmallQueueMachines() {}
@@ -12,14 +13,14 @@ public final class SmallQueueMachines {
         return new QueueMachine(store, new QueueMemory(4 << 10), new Timers.Sizing(8, 4));
     }
 
-    /// Nobody knows any more how far deliveries may have come.
+    /// Clears the reservations, which record how far deliveries may have progressed.
     public static void forgetReservations(QueueMachine machine) {
         for (QueueState queue : machine.queues()) {
             queue.levels.values().forEach(lane -> lane.reserved = 0);
         }
     }
 
-    /// Messages of all lanes, one by one.
+    /// Counts the messages of all priority levels one by one.
     public static long countedMessages(QueueState queue) {
         long count = 0;
         for (PriorityLevel lane : queue.levels.values()) {

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// How long a stream keeps its messages.
+/// Tests the parsing of a stream's retention time.
 class MaxAgeParserTest {
 
     @Test
@@ -15,13 +15,13 @@ class MaxAgeParserTest {
         assertThat(MaxAgeParser.parseMs("1Y")).isEqualTo(31_536_000_000L);
     }
 
-    /// 584,942,418 years are 235 days more than a number has room for.
+    /// 584,942,418 years in milliseconds overflow 64 bits by 235 days.
     @ParameterizedTest
     @ValueSource(strings = {"292471209Y", "584942418Y", "999999999Y"})
     void hugeAgeIsCappedWithoutOverflow(String text) {
         long ageMs = MaxAgeParser.parseMs(text);
         assertThat(ageMs).isGreaterThan(Long.MAX_VALUE / 8);
-        // What a stream makes of it: the time when a message is too old.
+        // A stream adds the age to a timestamp to get a message's expiry time.
         assertThat(ageMs + 4_000_000_000_000L).isPositive();
     }
 }

@@ -38,7 +38,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// The topology on a real `meta` group and a real disk.
+/// Tests the topology on a real `meta` group and a real disk.
 class TopologyServiceTest {
 
     @TempDir Path directory;
@@ -104,7 +104,7 @@ class TopologyServiceTest {
         topology.change(exclusive("a", "c1"));
         topology.change(exclusive("b", "c1"));
         topology.change(exclusive("c", "c2"));
-        // Not waited for: the log keeps the order.
+        // There is no need to wait, because the log preserves the order.
         assertThat(get(topology.onConnectionClosed("c1"))).isEqualTo(Done.CHANGED);
         assertThat(queues()).containsExactly("c");
         assertThat(topology.onConnectionClosed("c3")).isCompletedWithValue(Done.UNCHANGED);
@@ -128,7 +128,7 @@ class TopologyServiceTest {
                                 Reason.PRECONDITION_FAILED,
                                 "inequivalent arg 'x-expires' for queue 'q' in vhost '/': received the value '0' of type 'signedint' but current is"
                                         + " none"));
-        // One that only another type takes is not compared.
+        // An argument that only another queue type supports is not compared.
         assertThat(topology.change(declare("q", table("x-delivery-limit", 3))))
                 .isCompletedWithValueMatching(
                         outcome -> outcome instanceof Done done && !done.changed());

@@ -93,7 +93,8 @@ class LimitsTest {
     void oldSnapshotsWithoutLimitsOrIncarnationsAreRead() {
         topology.assertApplied(TopologyFixture.declare("a"));
         byte[] bytes = TopologyFixture.snapshot(topology.machine);
-        // At the end stand two empty lists of limits, one of incarnations, one of tags.
+        // The snapshot ends with four empty lists: two for limits, one for incarnations and one for
+        // tags.
         int[] bytesToTrim = {0, 4, 2, 1, 0};
         for (int version = 1; version <= 4; version++) {
             byte[] old = Arrays.copyOf(bytes, bytes.length - bytesToTrim[version]);

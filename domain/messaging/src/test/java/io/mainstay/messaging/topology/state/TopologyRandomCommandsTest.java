@@ -32,8 +32,8 @@ class TopologyRandomCommandsTest {
             for (int i = 0; i < 400; i++) {
                 TopologyCommand command = history.next(anyQueue(first, random));
                 assertThat(second.apply(command)).isEqualTo(first.apply(command));
-                // What was restored takes the place of what it came from: its own views must go on
-                // from there.
+                // Replace the machine with its restored copy, whose later views must build on the
+                // restored state.
                 second = second.restored();
                 assertThat(second.machine.digest())
                         .as("seed %d after %d commands", seed, i)
@@ -56,7 +56,8 @@ class TopologyRandomCommandsTest {
         return queues.isEmpty() ? 1 : queues.get(random.nextInt(queues.size())).id();
     }
 
-    /// Each binding has two ends and is known at both; an index says what the lists say.
+    /// Asserts that both ends of each binding exist and list it, and that the indexes agree with
+    /// the lists.
     private static void assertConsistent(TopologyFixture topology) {
         Set<Long> ids = new HashSet<>();
         for (VhostView vhost : topology.view().vhosts()) {

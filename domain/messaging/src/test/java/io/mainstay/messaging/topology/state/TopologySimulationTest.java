@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// The topology's machine on three voters under every fault: members agree after each command, snapshots included.
+/// Simulates the topology state machine on three voters under every fault. The replicas must agree
+/// after each command, including after snapshots.
 class TopologySimulationTest {
 
     @Test
@@ -44,7 +45,7 @@ class TopologySimulationTest {
         @Override
         public Command command(int group, long number, RandomGenerator random) {
             if (random.nextInt(20) == 0) {
-                // What founds the cluster moves the slots under the feet of later declarations.
+                // The cluster's bootstrap command changes the slot map that later declarations use.
                 return new Command(
                         MachineId.PLACEMENT,
                         PlacementCommand.LEVEL,

@@ -13,7 +13,7 @@ import java.util.Random;
 
 class PersistentMapTest {
 
-    /// Some keys share their hash.
+    /// Some keys have colliding hashes.
     private record Key(int number, int hash) {
         static Key of(int number) {
             return new Key(number, number % 3 == 0 ? 7 : number * 0x9E3779B1);
@@ -76,7 +76,7 @@ class PersistentMapTest {
         }
     }
 
-    /// What has not changed is not looked at.
+    /// Unchanged entries are not visited.
     @Test
     void diffCostIsProportionalToTheChanges() {
         PersistentMap<Key, Integer> map = PersistentMap.empty();

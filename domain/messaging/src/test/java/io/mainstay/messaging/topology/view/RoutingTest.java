@@ -272,7 +272,7 @@ class RoutingTest {
                 vhost.route(ways.get(way), way == 2 ? "q3" : "a", () -> FieldTable.EMPTY, into);
             }
         }
-        // 30,000 messages; the measurement itself takes some hundred bytes.
+        // 30,000 messages were routed; the measurement itself allocates a few hundred bytes.
         assertThat(allocatedBytes() - before).isLessThan(30_000);
         assertThat(into).hasSize(1);
     }

@@ -31,7 +31,8 @@ class TopicRoutingTest {
         return !one.route("amq.topic", key).isEmpty();
     }
 
-    /// The examples of AMQP 0-9-1, 3.1.3.3, and what they leave open, as RabbitMQ does it.
+    /// Covers the examples in AMQP 0-9-1 section 3.1.3.3, and follows RabbitMQ where they leave the
+    /// behaviour open.
     @Test
     void starMatchesOneWordAndHashMatchesAnyNumber() {
         assertThat(matches("*.stock.#", "usd.stock")).isTrue();
@@ -117,7 +118,7 @@ class TopicRoutingTest {
                 && modelMatches(rest, key.subList(1, key.size()));
     }
 
-    /// Walked back and forth this would take longer than anybody waits.
+    /// With backtracking, this would effectively never finish.
     @Test
     void manyHashesCostNoMoreThanWordsTimesNodes() {
         topology.assertApplied(declare("q"));

@@ -9,16 +9,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the last report of a service left open, in place of what was open before.
+/// Replaces a service's stored discrepancies with those from its latest report.
 ///
 /// ```
-/// service | number of findings | each: gid, branch, sentence
+/// service | number of discrepancies | each: gid, branch, description
 /// ```
 ///
-/// @param discrepancies all of that service; none: it agrees with the log
+/// @param discrepancies all for that service; empty if it matches the log
 public record DiscrepancyCommand(String service, List<TransactionDiscrepancy> discrepancies) {
 
-    /// The [FormatLevel] at which this form appeared.
+    /// The [FormatLevel] that introduced this command.
     public static final int LEVEL = 4;
 
     public DiscrepancyCommand {

@@ -1,4 +1,4 @@
-/// What services' reports have brought to light, on its way to the log. Start with
+/// The command that stores the discrepancies found in a service's reconciliation report. Start with
 /// [DiscrepancyCommand].
 @NullMarked
 package io.mainstay.transactions.finding.command;

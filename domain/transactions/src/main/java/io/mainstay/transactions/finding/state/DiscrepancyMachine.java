@@ -8,13 +8,13 @@ import io.mainstay.transactions.state.TableMachine;
 
 import java.nio.ByteBuffer;
 
-/// What the last report of each service left open, in the first raft group with queues.
+/// Stores the discrepancies from each service's latest report. Hosted in the first data raft group.
 public final class DiscrepancyMachine extends TableMachine<DiscrepancyCommand, DiscrepancyCommand, Boolean> {
 
-    /// Services that are remembered: those that disagree.
+    /// The limit on stored services. Only services with discrepancies are stored.
     public static final int MAX_SERVICES = 200;
 
-    /// Of one service; after that nobody reads on.
+    /// The limit on stored discrepancies per service; an operator would not read more.
     public static final int MAX_PER_SERVICE = 50;
 
     @Override
@@ -27,7 +27,7 @@ public final class DiscrepancyMachine extends TableMachine<DiscrepancyCommand, D
         return DiscrepancyCommand.decode(version, command);
     }
 
-    /// @return whether there was room for it
+    /// @return `false` if the table is full
     @Override
     public Applied<Boolean> apply(long offset, long timeMs, DiscrepancyCommand report) {
         if (report.discrepancies().isEmpty()) {

@@ -1,4 +1,5 @@
-/// Where services do not agree with the log. Start with [DiscrepancyMachine].
+/// The replicated table of discrepancies between services and the transaction log. Start with
+/// [DiscrepancyMachine].
 @NullMarked
 package io.mainstay.transactions.finding.state;
 

@@ -8,7 +8,8 @@ import io.mainstay.transactions.api.ScheduledJob;
 
 import java.nio.ByteBuffer;
 
-/// One change of the jobs. Times are worked out by who proposes it: what a time zone says may differ between nodes.
+/// A change to the scheduled jobs. The proposer computes all times, because time zone data may
+/// differ between nodes.
 ///
 /// ```
 /// 1 put    | job
@@ -17,14 +18,14 @@ import java.nio.ByteBuffer;
 /// ```
 public sealed interface ScheduledJobCommand {
 
-    /// The [FormatLevel] at which these forms appeared.
+    /// The [FormatLevel] that introduced these commands.
     int LEVEL = 2;
 
     record Put(ScheduledJob job) implements ScheduledJobCommand {}
 
     record Remove(String name) implements ScheduledJobCommand {}
 
-    /// The transaction of that time is there.
+    /// Records that the transaction for this due time has been created.
     record Fired(String name, long dueMs, String gid, long nextMs) implements ScheduledJobCommand {}
 
     static ByteBuffer encode(ScheduledJobCommand command) {

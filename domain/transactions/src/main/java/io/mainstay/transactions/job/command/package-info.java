@@ -1,4 +1,4 @@
-/// Changes of jobs. Start with [ScheduledJobCommand].
+/// The commands that change scheduled jobs. Start with [ScheduledJobCommand].
 @NullMarked
 package io.mainstay.transactions.job.command;
 

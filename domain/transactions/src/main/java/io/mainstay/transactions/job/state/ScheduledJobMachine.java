@@ -14,7 +14,7 @@ import io.mainstay.transactions.state.TableMachine;
 
 import java.nio.ByteBuffer;
 
-/// All jobs, in the first raft group with queues, where transactions are, too.
+/// Stores all scheduled jobs. Hosted in the first data raft group, which also holds transactions.
 public final class ScheduledJobMachine extends TableMachine<ScheduledJob, ScheduledJobCommand, JobOutcome> {
 
     @Override
@@ -47,7 +47,7 @@ public final class ScheduledJobMachine extends TableMachine<ScheduledJob, Schedu
         return new JobOutcome.Done();
     }
 
-    /// Nothing happens if the job was changed meanwhile, or was told of it before.
+    /// Does nothing if the job has changed meanwhile, or if this run is already recorded.
     private JobOutcome recordRun(Fired fired) {
         ScheduledJob job = find(fired.name());
         if (job == null || job.nextMs() != fired.dueMs()) {

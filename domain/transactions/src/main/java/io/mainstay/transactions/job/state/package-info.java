@@ -1,4 +1,4 @@
-/// Jobs as the log made them. Start with [ScheduledJobMachine].
+/// The replicated table of scheduled jobs. Start with [ScheduledJobMachine].
 @NullMarked
 package io.mainstay.transactions.job.state;
 

@@ -9,14 +9,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One change of the rows of a raft group's databases.
+/// A change to the row locks of one raft group.
 ///
 /// ```
 /// kind (1 acquire, 2 release) | database | gid | number of rows | rows
 /// ```
 public sealed interface RowLockCommand {
 
-    /// The [FormatLevel] at which these forms appeared.
+    /// The [FormatLevel] that introduced these commands.
     int LEVEL = 2;
 
     String database();
@@ -25,10 +25,10 @@ public sealed interface RowLockCommand {
 
     List<String> rows();
 
-    /// Takes all rows or none.
+    /// Locks all rows or none.
     record Acquire(String database, String gid, List<String> rows) implements RowLockCommand {}
 
-    /// Frees the rows that the transaction has; without rows all of them.
+    /// Releases the transaction's locks on the given rows, or on all rows if the list is empty.
     record Release(String database, String gid, List<String> rows) implements RowLockCommand {}
 
     static ByteBuffer encode(RowLockCommand command) {

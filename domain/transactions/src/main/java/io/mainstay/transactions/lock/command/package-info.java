@@ -1,4 +1,4 @@
-/// What goes to the log about rows. Start with [RowLockCommand].
+/// The commands that acquire and release row locks. Start with [RowLockCommand].
 @NullMarked
 package io.mainstay.transactions.lock.command;
 

@@ -25,7 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 
-/// The rows that global transactions have in the databases of one raft group. A row has one owner.
+/// Stores the row locks of global transactions, for the databases that map to one raft group. Each
+/// row has at most one owner.
 public final class RowLockMachine implements StateMachine<RowLockCommand, LockOutcome> {
 
     private static final int SNAPSHOT_VERSION = 1;
@@ -43,7 +44,7 @@ public final class RowLockMachine implements StateMachine<RowLockCommand, LockOu
     private final TreeMap<Row, String> owners = new TreeMap<>();
     private final TreeMap<String, TreeSet<Row>> byOwner = new TreeMap<>();
 
-    /// What readers do not see yet.
+    /// Rows whose changes are not published yet.
     private final List<Row> changed = new ArrayList<>();
 
     private volatile Map<Row, String> view = new ConcurrentHashMap<>();
@@ -57,12 +58,13 @@ public final class RowLockMachine implements StateMachine<RowLockCommand, LockOu
         return nameChars.get();
     }
 
-    /// Who has a row, as readers see it. Any thread.
+    /// Returns the gid that has locked a row, from the published view. Any thread.
     public @Nullable String owner(String database, String row) {
         return view.get(new Row(database, row));
     }
 
-    /// All rows with their owners, for readers of any thread; may change while it is looked at.
+    /// Returns a live view of all locked rows and their owners, which may change during iteration.
+    /// Any thread.
     public Map<Row, String> all() {
         return view;
     }
@@ -169,7 +171,7 @@ public final class RowLockMachine implements StateMachine<RowLockCommand, LockOu
         byOwner.clear();
         changed.clear();
         nameChars.set(0);
-        // Many rows have the same database and owner, which must not take heap for each of them.
+        // Intern the database and owner strings, which many rows share.
         Map<String, String> interned = new HashMap<>();
         FieldReader in = new FieldReader(section);
         while (in.hasMore()) {

@@ -1,4 +1,4 @@
-/// Who has which rows, as the log made it. Start with [RowLockMachine].
+/// The replicated table of row locks and their owners. Start with [RowLockMachine].
 @NullMarked
 package io.mainstay.transactions.lock.state;
 

@@ -8,7 +8,7 @@ import io.mainstay.transactions.api.MessageTopic.Subscriber;
 
 import java.nio.ByteBuffer;
 
-/// One change of a topic.
+/// A change to a message topic.
 ///
 /// ```
 /// 1 subscribe   | topic | address | remark
@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
 /// ```
 public sealed interface MessageTopicCommand {
 
-    /// The [FormatLevel] at which these forms appeared.
+    /// The [FormatLevel] that introduced these commands.
     int LEVEL = 4;
 
     record Subscribe(String topic, Subscriber subscriber) implements MessageTopicCommand {}

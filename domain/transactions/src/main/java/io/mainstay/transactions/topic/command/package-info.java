@@ -1,4 +1,4 @@
-/// Changes of topics of messages. Start with [MessageTopicCommand].
+/// The commands that change message topics. Start with [MessageTopicCommand].
 @NullMarked
 package io.mainstay.transactions.topic.command;
 

@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// All topics of messages with their subscribers, in the first raft group with queues.
+/// Stores all message topics and their subscribers. Hosted in the first data raft group.
 public final class MessageTopicMachine extends TableMachine<MessageTopic, MessageTopicCommand, MessageTopicOutcome> {
 
     @Override

@@ -1,4 +1,4 @@
-/// Topics of messages as the log made them. Start with [MessageTopicMachine].
+/// The replicated table of message topics. Start with [MessageTopicMachine].
 @NullMarked
 package io.mainstay.transactions.topic.state;
 

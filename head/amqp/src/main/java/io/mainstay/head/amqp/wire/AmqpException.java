@@ -1,6 +1,6 @@
 package io.mainstay.head.amqp.wire;
 
-/// What a client did cannot be done: its channel or connection is closed with a code and a sentence.
+/// A client error that closes the channel or the connection with a reply code and a message.
 public final class AmqpException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -8,35 +8,36 @@ public final class AmqpException extends Exception {
     private final boolean heldByOther;
     private final boolean unknownLocally;
 
-    /// @param message for the client, without the name of the code
+    /// @param message the text for the client, without the name of the code
     public AmqpException(ReplyCode code, String message) {
         this(code, message, false);
     }
 
-    /// @param heldByOther see [#heldByOther]
+    /// @param heldByOther see [#isHeldByOther]
     public AmqpException(ReplyCode code, String message, boolean heldByOther) {
         this(code, message, heldByOther, false);
     }
 
     private AmqpException(ReplyCode code, String message, boolean heldByOther, boolean unknownLocally) {
-        // What clients do wrong is no news for the log: no stack.
+        // Client errors are expected, so skip the stack trace.
         super(message, null, false, false);
         this.code = code;
         this.heldByOther = heldByOther;
         this.unknownLocally = unknownLocally;
     }
 
-    /// This node does not know what the client names, 404; see [#unknownLocally()].
+    /// Creates a 404 error for an object that is unknown to this node; see [#unknownLocally()].
     public static AmqpException unknownLocally(String message) {
         return new AmqpException(ReplyCode.NOT_FOUND, message, false, true);
     }
 
-    /// Whether another client has what this one wants: if that one is gone, it is free in a moment.
+    /// Whether another client holds the requested resource. If that client has disconnected, the
+    /// resource is released shortly.
     public boolean isHeldByOther() {
         return heldByOther;
     }
 
-    /// Whether another node may know what is not there for this one, which may be a moment behind.
+    /// Whether the object may exist on another node, because this node's topology may lag slightly.
     public boolean unknownLocally() {
         return unknownLocally;
     }
@@ -45,7 +46,8 @@ public final class AmqpException extends Exception {
         return code;
     }
 
-    /// As RabbitMQ words it: `NOT_FOUND - no queue 'q' in vhost '/'`; cut to a short string.
+    /// The reply text in RabbitMQ's format, such as `NOT_FOUND - no queue 'q' in vhost '/'`. It is
+    /// truncated to a short string when sent.
     public String replyText() {
         return code.name() + " - " + getMessage();
     }

@@ -6,26 +6,29 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 
 import java.util.List;
 
-/// Bytes to frames. Tells a [Listener], on the event loop, and hands nothing to later handlers.
+/// Decodes bytes into frames and reports them to a [Listener] on the event loop. Nothing is passed
+/// to later pipeline handlers.
 ///
-/// Buffers at most one frame: a declared length beyond the limit is refused before its bytes come,
-/// and bytes are held only as they come. After the first error nothing more is read.
+/// At most one frame is buffered. A declared length above the limit is rejected before the payload
+/// arrives, and memory is used only for bytes actually received. All input after the first error is
+/// discarded.
 public final class AmqpFrameDecoder extends ByteToMessageDecoder {
 
-    /// Who hears of frames.
+    /// Receives decoded frames.
     public interface Listener {
-        /// The connection begins with these bytes: four at least, eight if the first four are `AMQP`.
+        /// Receives the first bytes of the connection: eight if they start with `AMQP`, otherwise
+        /// four.
         ///
         /// @return whether frames may follow
         boolean onProtocolHeader(ByteBuf header);
 
-        /// @param payload valid until return; retain what shall live longer
+        /// @param payload valid only during the call; retain any part that is needed longer
         void onFrame(int type, int channel, ByteBuf payload);
 
-        /// The bytes are no frame; none follows.
+        /// Reports a malformed frame. No more frames follow.
         void onFrameError(AmqpException error);
 
-        /// Bytes came in.
+        /// Reports the number of bytes received.
         void onBytesRead(int bytes);
     }
 
@@ -42,7 +45,7 @@ public final class AmqpFrameDecoder extends ByteToMessageDecoder {
     private Phase phase = Phase.PROTOCOL_HEADER;
     private long frameMax;
 
-    /// @param frameMax whole bytes of a frame until [#frameMax(long)] says otherwise
+    /// @param frameMax the maximum total frame size, until [#frameMax(long)] changes it
     public AmqpFrameDecoder(Listener listener, long frameMax) {
         this.listener = listener;
         this.frameMax = frameMax;

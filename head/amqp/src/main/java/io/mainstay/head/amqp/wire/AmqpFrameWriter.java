@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// Frames to bytes, in the order of the calls. Event loop only.
+/// Encodes frames in call order. Confined to the event loop.
 ///
-/// Small things are collected in a chunk; a body beyond [#MAX_COPY_BYTES] is written from where it
-/// stands, between two slices of the chunk. Nothing leaves before [#flush].
+/// Small writes are collected in a chunk. A body frame larger than [#MAX_COPY_BYTES] is written
+/// without copying, between two slices of the chunk. Nothing is sent before [#flush].
 public final class AmqpFrameWriter {
 
-    /// A body frame up to this is cheaper to copy than to write as a buffer of its own.
+    /// Up to this size, copying a body frame is cheaper than writing it as a separate buffer.
     static final int MAX_COPY_BYTES = 1024;
 
     private static final int CHUNK_BYTES = 16 << 10;
 
-    /// More than any method takes: short strings of 255 bytes, three at most.
+    /// Larger than any method, which has at most three short strings of 255 bytes.
     private static final int MAX_METHOD_BYTES = 4096;
 
     private final ChannelHandlerContext context;
@@ -29,7 +29,7 @@ public final class AmqpFrameWriter {
     private long frameMax;
     private long bytesOut;
 
-    /// @param frameMax whole bytes of a frame
+    /// @param frameMax the maximum total frame size
     public AmqpFrameWriter(ChannelHandlerContext context, long frameMax) {
         this.context = context;
         this.frameMax = frameMax;
@@ -39,7 +39,7 @@ public final class AmqpFrameWriter {
         frameMax = bytes;
     }
 
-    /// Bytes that were given to the socket.
+    /// The number of bytes passed to the socket.
     public long bytesOut() {
         return bytesOut;
     }
@@ -56,7 +56,7 @@ public final class AmqpFrameWriter {
         return target.writeByte(type).writeShort(channel).writeInt(0);
     }
 
-    /// Ends the frame that was begun.
+    /// Completes the current frame.
     void end() {
         ByteBuf target = ensureWritable(1);
         int payload = target.writerIndex() - frameStart - FrameType.HEADER_BYTES;
@@ -64,10 +64,10 @@ public final class AmqpFrameWriter {
         target.writeByte(FrameType.END);
     }
 
-    /// Writes header and body frames of a content of class basic.
+    /// Writes the header and body frames of a `basic` class content.
     ///
-    /// @param properties flags and values
-    /// @param body not copied if it is long: must stay as it is until it is written
+    /// @param properties the property flags and values
+    /// @param body not copied if it is large, so it must not change until it is written
     public void writeContent(int channel, ByteBuffer properties, ByteBuffer body) {
         ByteBuf header = begin(FrameType.HEADER, channel, 12 + properties.remaining());
         header.writeShort(60).writeShort(0).writeLong(body.remaining());
@@ -99,14 +99,14 @@ public final class AmqpFrameWriter {
         end();
     }
 
-    /// Writes bytes that are no frame.
+    /// Writes bytes without framing.
     public void writeRaw(byte[] bytes) {
         ensureWritable(bytes.length).writeBytes(bytes);
     }
 
-    /// Gives everything to the socket.
+    /// Flushes all buffered output to the socket.
     ///
-    /// @param written runs when it has left, also if that failed; `null`: nobody asks
+    /// @param written runs when the write completes or fails; may be `null`
     public void flush(@Nullable Runnable written) {
         if (chunk == null && written == null) {
             return;
@@ -121,7 +121,7 @@ public final class AmqpFrameWriter {
         }
     }
 
-    /// Forgets what was not flushed.
+    /// Discards unflushed output.
     public void release() {
         if (chunk != null) {
             chunk.release();
@@ -129,7 +129,8 @@ public final class AmqpFrameWriter {
         }
     }
 
-    /// A chunk never grows: slices of it may be on their way.
+    /// Returns a chunk with enough free space. A chunk never grows, because slices of it may be in
+    /// flight.
     private ByteBuf ensureWritable(int bytes) {
         ByteBuf current = chunk;
         if (current != null && current.writableBytes() < bytes) {

@@ -2,20 +2,21 @@ package io.mainstay.head.amqp.wire;
 
 import io.mainstay.messaging.message.FieldTable;
 
-/// A method that a client may send, as [MethodDecoder] reads it. Fields that AMQP keeps as reserved are not among them.
+/// A method that a client may send, as decoded by [MethodDecoder]. AMQP's reserved fields are
+/// omitted.
 public sealed interface AmqpMethod {
 
     // Connection, class 10.
 
-    /// @param response what the mechanism asks for, at most a frame
+    /// @param response the SASL response, at most one frame long
     record ConnectionStartOk(
             FieldTable clientProperties, String mechanism, byte[] response, String locale)
             implements AmqpMethod {}
 
     record ConnectionSecureOk(byte[] response) implements AmqpMethod {}
 
-    /// @param frameMax bytes, 0: no limit
-    /// @param heartbeat seconds, 0: none
+    /// @param frameMax in bytes; 0 means no limit
+    /// @param heartbeat in seconds; 0 disables heartbeats
     record ConnectionTuneOk(int channelMax, long frameMax, int heartbeat) implements AmqpMethod {}
 
     record ConnectionOpen(String vhost) implements AmqpMethod {}
@@ -115,7 +116,7 @@ public sealed interface AmqpMethod {
 
     record BasicCancelOk(String consumerTag) implements AmqpMethod {}
 
-    /// A content follows.
+    /// Followed by content frames.
     record BasicPublish(String exchange, String routingKey, boolean mandatory, boolean immediate)
             implements AmqpMethod {}
 

@@ -16,10 +16,10 @@ public final class FrameType {
 
     public static final int END = 0xCE;
 
-    /// Bytes in front of the payload.
+    /// Size of the header that precedes the payload.
     public static final int HEADER_BYTES = 7;
 
-    /// Bytes of a frame that are not payload.
+    /// Framing overhead: the header and the end marker.
     public static final int FRAMING_BYTES = HEADER_BYTES + 1;
 
     private FrameType() {}

@@ -10,23 +10,23 @@ import io.netty.buffer.ByteBuf;
 
 import java.nio.ByteBuffer;
 
-/// Bytes of a method frame to a [AmqpMethod].
+/// Decodes the payload of a method frame into an [AmqpMethod].
 public final class MethodDecoder {
 
     private MethodDecoder() {}
 
-    /// Number of the method that a payload begins with, see [MethodId]; 0 if it is too short to say.
+    /// Returns the [MethodId] at the start of the payload, or 0 if the payload is too short.
     public static int id(ByteBuffer payload) {
         return payload.remaining() < 4 ? 0 : payload.getInt(payload.position());
     }
 
-    /// The same of a buffer that was read.
+    /// Returns the method id from a Netty buffer, or 0 if it is too short.
     public static int id(ByteBuf payload) {
         return payload.readableBytes() < 4 ? 0 : payload.getInt(payload.readerIndex());
     }
 
-    /// @param payload a whole method frame's payload; its position is moved
-    /// @throws AmqpException 502 if the arguments cannot be read, 503 if clients send no such method
+    /// @param payload the complete payload of a method frame; its position is advanced
+    /// @throws AmqpException 502 if the arguments are malformed, 503 if it is not a client method
     public static AmqpMethod decode(ByteBuffer payload) throws AmqpException {
         int id = id(payload);
         if (id == 0) {
@@ -221,7 +221,7 @@ public final class MethodDecoder {
         return (bits & (1 << number)) != 0;
     }
 
-    /// Reads arguments one after the other.
+    /// Reads method arguments in sequence.
     private record ArgumentReader(ByteBuffer source) {
 
         void skipReserved() throws FieldTableException {

@@ -1,6 +1,6 @@
 package io.mainstay.head.amqp.wire;
 
-/// Numbers of methods: class in the upper 16 bits, method in the lower.
+/// Method ids: the class id in the upper 16 bits and the method id in the lower 16.
 public final class MethodId {
 
     public static final int CONNECTION_START = (10 << 16) | 10;

@@ -9,7 +9,8 @@ import io.netty.buffer.ByteBufUtil;
 
 import java.nio.ByteBuffer;
 
-/// The methods that a server sends. Event loop only; nothing leaves before [AmqpFrameWriter#flush].
+/// Encodes the methods that a server sends. Confined to the event loop. Nothing is sent before
+/// [AmqpFrameWriter#flush].
 public final class MethodWriter {
 
     private static final int SHORT_STRING_BYTES = 255;
@@ -41,7 +42,7 @@ public final class MethodWriter {
         frames.end();
     }
 
-    /// @param failedMethodId [MethodId] of the method that was wrong, 0: none
+    /// @param failedMethodId the [MethodId] of the failed method, or 0 if none
     public void connectionClose(int code, String text, int failedMethodId) {
         close(frames.beginMethod(0, MethodId.CONNECTION_CLOSE), code, text, failedMethodId);
     }
@@ -84,13 +85,13 @@ public final class MethodWriter {
         frames.end();
     }
 
-    /// For purge-ok and delete-ok.
+    /// Writes purge-ok or delete-ok.
     public void messageCount(int channel, int id, long messages) {
         frames.beginMethod(channel, id).writeInt(clampCount(messages));
         frames.end();
     }
 
-    /// A method without arguments.
+    /// Writes a method without arguments.
     public void emptyMethod(int channel, int id) {
         frames.beginMethod(channel, id);
         frames.end();
@@ -106,7 +107,7 @@ public final class MethodWriter {
         frames.end();
     }
 
-    /// Tells a client that its consumer ended.
+    /// Notifies the client that its consumer was cancelled.
     public void basicCancel(int channel, String consumerTag) {
         ByteBuf out = frames.beginMethod(channel, MethodId.BASIC_CANCEL);
         shortString(out, consumerTag);
@@ -124,10 +125,10 @@ public final class MethodWriter {
         frames.end();
     }
 
-    /// A content follows.
+    /// Must be followed by content frames.
     ///
-    /// @param exchange short string with its length in front
-    /// @param routingKey likewise
+    /// @param exchange a length-prefixed short string
+    /// @param routingKey a length-prefixed short string
     public void basicDeliver(
             int channel,
             byte[] consumerTag,
@@ -142,7 +143,7 @@ public final class MethodWriter {
         frames.end();
     }
 
-    /// A content follows; see [#basicDeliver].
+    /// Must be followed by content frames; see [#basicDeliver].
     public void basicGetOk(
             int channel,
             long deliveryTag,
@@ -162,7 +163,7 @@ public final class MethodWriter {
         frames.end();
     }
 
-    /// A content follows.
+    /// Must be followed by content frames.
     public void basicReturn(
             int channel, ReplyCode code, String text, String exchange, String routingKey) {
         ByteBuf out = frames.beginMethod(channel, MethodId.BASIC_RETURN);
@@ -178,7 +179,7 @@ public final class MethodWriter {
         out.writeInt(bytes.length).writeBytes(bytes);
     }
 
-    /// Text that is too long is cut at a character.
+    /// Truncates an overlong string at a character boundary.
     private static void shortString(ByteBuf out, String text) {
         String truncated = text;
         if (ByteBufUtil.utf8Bytes(text) > SHORT_STRING_BYTES) {
@@ -192,7 +193,7 @@ public final class MethodWriter {
         ByteBufUtil.writeUtf8(out, truncated);
     }
 
-    /// AMQP has 32 bits for it.
+    /// Clamps a message count to AMQP's 32-bit field.
     private static int clampCount(long messages) {
         return (int) Math.min(messages, Integer.MAX_VALUE);
     }

@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp.wire;
 
-/// AMQP's reply codes, with RabbitMQ's names and its choice of what they close.
+/// AMQP reply codes, with RabbitMQ's names and its classification into channel and connection
+/// errors.
 public enum ReplyCode {
     CONTENT_TOO_LARGE(311, false),
     NO_ROUTE(312, false),
@@ -33,7 +34,8 @@ public enum ReplyCode {
         return number;
     }
 
-    /// Whether the whole connection is closed, and not the channel alone.
+    /// Whether this is a hard error, which closes the whole connection rather than just the
+    /// channel.
     public boolean closesConnection() {
         return hard;
     }

@@ -1,4 +1,4 @@
-/// AMQP 0-9-1 on the wire: frames and methods as bytes, and nothing of what they mean. Start at
+/// Encodes and decodes AMQP 0-9-1 frames and methods, without interpreting them. Start with
 /// [AmqpFrameDecoder] and [AmqpMethod].
 @NullMarked
 package io.mainstay.head.amqp.wire;

@@ -1,13 +1,13 @@
 package io.mainstay.head.gateway.http1;
 
-/// A message that is not HTTP, is ambiguous, or is larger than it may be.
+/// Signals a message that is not valid HTTP, is ambiguous, or exceeds a size limit.
 public final class BadMessageException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final int status;
 
-    /// @param status that a client gets for it
-    /// @param message what is wrong with it
+    /// @param status the HTTP status for the client
+    /// @param message describes the problem
     public BadMessageException(int status, String message) {
         super(message, null, false, false);
         this.status = status;

@@ -7,7 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 
 import java.nio.charset.StandardCharsets;
 
-/// Writes a body in chunks, each piece as it came.
+/// Writes a body with chunked transfer encoding, one HTTP chunk per buffer.
 public final class ChunkedBodyWriter {
 
     private static final ByteBuf CRLF = constant("\r\n");
@@ -22,7 +22,8 @@ public final class ChunkedBodyWriter {
                         .asReadOnly());
     }
 
-    /// @param chunk released when it is written; an empty one would end the body and is left out
+    /// @param chunk released once it is written; an empty buffer is skipped, because it would end
+    ///     the body
     public static void write(ChannelHandlerContext context, ByteBuf chunk) {
         if (!chunk.isReadable()) {
             chunk.release();

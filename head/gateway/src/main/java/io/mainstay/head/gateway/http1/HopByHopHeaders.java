@@ -5,7 +5,7 @@ import io.mainstay.gateway.http.HeaderFields;
 import java.util.Arrays;
 import java.util.List;
 
-/// Fields that concern one connection and not the message.
+/// Removes hop-by-hop headers, which apply to one connection and must not be forwarded.
 public final class HopByHopHeaders {
 
     private static final String[] NAMES = {
@@ -22,9 +22,9 @@ public final class HopByHopHeaders {
 
     private HopByHopHeaders() {}
 
-    /// Removes the end-to-end headers that `Connection` names, and those names, from an arriving
-    /// request. Later, it would also remove the headers of those names that filters have set.
-    /// The other options stay, since routes match on `Connection: Upgrade`.
+    /// Removes the end-to-end headers that `Connection` lists, and their entries in that list, from
+    /// an incoming request. Doing this later would also remove same-named headers that filters have
+    /// set. The other options stay, since routes match on `Connection: Upgrade`.
     static void removeNamed(HeaderFields fields) {
         List<String> options = fields.listValues("connection");
         fields.remove("connection");
@@ -37,7 +37,7 @@ public final class HopByHopHeaders {
         }
     }
 
-    /// Removes them, and what `Connection` names.
+    /// Removes the standard hop-by-hop headers and those that `Connection` lists.
     public static void remove(HeaderFields fields) {
         for (String named : fields.listValues("connection")) {
             fields.remove(named);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 
-/// Reads messages from one direction of a connection, one after the other.
+/// Reads consecutive HTTP/1.1 messages from one direction of a connection.
 ///
 /// ```
 /// HEAD ──► LENGTH ─────────────────────────► HEAD
@@ -16,37 +16,39 @@ import java.util.Arrays;
 ///      ├─► UNTIL_CLOSE                         │
 ///      └───────────────────────────────────────┘
 /// ```
-/// Bodies are handed on as slices of what was read; nothing is kept but a head or a line that has not come whole. On the connection's event loop only.
+/// Bodies are delivered as slices of the input. Only an incomplete head or line is buffered.
+/// Confined to the connection's event loop.
 public final class Http1MessageReader {
 
     private static final int MAX_HEAD_BYTES = 32 << 10;
     private static final int MAX_LINE_BYTES = 4 << 10;
     private static final int MAX_TRAILER_BYTES = 8 << 10;
 
-    /// Bytes that wait for a slow reader before the other side is no longer read: more than most answers have, since to stop and go on costs calls of the system.
+    /// Bytes buffered for a slow reader before reading from the other side pauses. Larger than most
+    /// responses, because pausing and resuming cost system calls.
     public static final WriteBufferWaterMark WATER_MARK =
             new WriteBufferWaterMark(64 << 10, 256 << 10);
 
-    /// For what filters add, so that they need no new array.
+    /// Spare capacity, so that filters can add headers without a new array.
     private static final int HEAD_SPARE_BYTES = 192;
 
-    /// Of most messages.
+    /// The empty trailers that most messages share.
     public static final HeaderFields NO_TRAILERS = new HeaderFields();
 
-    /// Takes what is read. One message after the other: a head, pieces of the body, its end.
+    /// Receives each message in order: its head, the chunks of its body, and its end.
     public interface ReadListener {
 
-        /// @param bytes the head, which ends at `end`; the taker's from now on
-        /// @return length of the body, or one of [ResponseHead]'s words for it
+        /// @param bytes the head, which ends at `end`; the listener takes ownership
+        /// @return the body length, [ResponseHead#CHUNKED] or [ResponseHead#UNTIL_CLOSE]
         long onHead(byte[] bytes, int end) throws BadMessageException;
 
-        /// @param chunk the taker's to release
+        /// @param chunk the listener must release it
         void onBody(ByteBuf chunk);
 
-        /// @param trailers fields behind the last chunk; to be read only
+        /// @param trailers the headers after the last chunk; must not be modified
         void onMessageEnd(HeaderFields trailers);
 
-        /// Whether what follows shall wait.
+        /// Whether the reader should stop before the following bytes.
         boolean isPaused();
     }
 
@@ -72,12 +74,12 @@ public final class Http1MessageReader {
         this.listener = listener;
     }
 
-    /// Whether a message has begun and not ended.
+    /// Whether a message has started but not ended.
     public boolean isMidMessage() {
         return state != State.HEAD || partialLength > 0;
     }
 
-    /// Reads what it can; what is left over waits for [ReadListener#isPaused] to end.
+    /// Reads as much as possible. Bytes remain in `in` while [ReadListener#isPaused] is true.
     public void read(ByteBuf in) throws BadMessageException {
         while (in.isReadable() && !listener.isPaused()) {
             switch (state) {
@@ -110,9 +112,9 @@ public final class Http1MessageReader {
         }
     }
 
-    /// The connection has ended.
+    /// Handles the end of the connection.
     ///
-    /// @return whether no message was cut by it
+    /// @return `false` if a message was truncated
     public boolean onConnectionClosed() {
         if (state == State.UNTIL_CLOSE) {
             endMessage(NO_TRAILERS);
@@ -134,7 +136,7 @@ public final class Http1MessageReader {
 
     private void readHead(ByteBuf in) throws BadMessageException {
         if (partialLength == 0 && (expectLineFeed || in.getByte(in.readerIndex()) == '\r')) {
-            // One empty line before a request is a habit of old clients.
+            // Old clients send one empty line before a request.
             if (expectLineFeed && in.getByte(in.readerIndex()) != '\n') {
                 throw HttpHeadParser.badRequest("Bare CR before the start line");
             }
@@ -176,7 +178,8 @@ public final class Http1MessageReader {
         }
     }
 
-    /// Behind the empty line, or -1 if that has not come. A line feed alone ends the search, too: the head is refused for it then.
+    /// Returns the position after the empty line, or -1 if it has not arrived. A bare LF also ends
+    /// the search; the parser then rejects the head.
     private int findHeadEnd(ByteBuf in) {
         int from = in.readerIndex();
         int to = in.writerIndex();
@@ -186,7 +189,7 @@ public final class Http1MessageReader {
             if (lineFeed < 0) {
                 return -1;
             }
-            // A line of nothing but CR, or of nothing at all.
+            // Look for a line that is empty or has only a CR.
             int back = lineFeed - 1;
             if (byteAt(in, from, back) == '\r') {
                 back--;
@@ -198,7 +201,7 @@ public final class Http1MessageReader {
         }
     }
 
-    /// Also of what came before.
+    /// Returns a byte of the input. Positions before `from` refer to the buffered bytes.
     private int byteAt(ByteBuf in, int from, int index) {
         if (index >= from) {
             return in.getByte(index);
@@ -207,7 +210,7 @@ public final class Http1MessageReader {
         return partial == null || before < 0 ? 0 : partial[before];
     }
 
-    /// Adds a line to what has begun; false if it has not come whole.
+    /// Appends a line to the buffered bytes. Returns `false` if the line is incomplete.
     private boolean readLine(ByteBuf in, int maxBytes) throws BadMessageException {
         int lineFeed = in.indexOf(in.readerIndex(), in.writerIndex(), (byte) '\n');
         int length = (lineFeed < 0 ? in.writerIndex() : lineFeed + 1) - in.readerIndex();
@@ -238,7 +241,7 @@ public final class Http1MessageReader {
         while (line != null && Character.digit(line[position], 16) >= 0 && position < 15) {
             size = size * 16 + Character.digit(line[position++], 16);
         }
-        // What follows a semicolon means nothing to anybody and is not passed on.
+        // Chunk extensions after a semicolon are ignored and not forwarded.
         if (line == null || position == 0 || (line[position] != '\r' && line[position] != ';')) {
             throw HttpHeadParser.badRequest("Chunk size is not a hexadecimal number");
         }
@@ -264,7 +267,7 @@ public final class Http1MessageReader {
         }
         HeaderFields trailers = NO_TRAILERS;
         if (lines != null && partialLength > 2) {
-            // The empty line belongs to the form of a head.
+            // Include the empty line, which the head parser expects.
             HttpHeadParser parser = new HttpHeadParser(Arrays.copyOf(lines, partialLength), partialLength);
             parser.parseHeaders(0, false);
             if (parser.chunked || parser.length >= 0 || parser.hasHopByHopHeaders || parser.hostCount > 0) {

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Fields as HTTP/2 has them: names in lower case, and what stands on the first line of HTTP/1.1 among them, with a colon.
+/// Converts headers to and from HTTP/2, which has lower-case names and carries the HTTP/1.1 start
+/// line in pseudo-headers.
 public final class Http2HeaderConverter {
 
     private Http2HeaderConverter() {}
@@ -19,7 +20,7 @@ public final class Http2HeaderConverter {
         return headers;
     }
 
-    /// Without those with a colon. Cookies may come in pieces and are put together, as HTTP/1.1 wants them.
+    /// Drops the pseudo-headers, and joins split `cookie` headers into one, as HTTP/1.1 requires.
     public static HeaderFields convert(Http2Headers headers) {
         HeaderFields fields = new HeaderFields();
         List<String> cookies = new ArrayList<>();

@@ -4,12 +4,14 @@ import io.mainstay.gateway.http.HeaderFields;
 
 import java.nio.charset.StandardCharsets;
 
-/// Finds the fields in the bytes of a head, and what they say of the message itself.
+/// Parses the headers of an HTTP/1.1 message head, and derives the framing and connection options
+/// from them.
 ///
-/// Strict where servers differ: a line ends with CR LF and nothing else, a name ends at its colon, no line goes on in the next one, and a message has one length.
+/// The parser is strict where servers differ. A line must end with CRLF, a colon must directly
+/// follow a header name, line folding is not allowed, and a message must have only one length.
 final class HttpHeadParser {
 
-    /// More are an attack or a mistake.
+    /// More headers indicate an attack or a bug.
     private static final int MAX_HEADERS = 200;
 
     final byte[] bytes;
@@ -22,10 +24,10 @@ final class HttpHeadParser {
     boolean upgradeRequested;
     int hostCount;
 
-    /// Whether there are fields that end with this connection.
+    /// Whether the message has hop-by-hop headers.
     boolean hasHopByHopHeaders;
 
-    /// @param end of the head, behind its last line
+    /// @param end the position after the last line of the head
     HttpHeadParser(byte[] bytes, int end) {
         this.bytes = bytes;
         this.end = end;
@@ -36,7 +38,7 @@ final class HttpHeadParser {
         return new BadMessageException(400, message);
     }
 
-    /// End of the line that begins there: the place of its CR.
+    /// Returns the position of the CR that ends the line starting at `from`.
     int lineEnd(int from) throws BadMessageException {
         for (int i = from; i < end; i++) {
             byte b = bytes[i];
@@ -55,8 +57,9 @@ final class HttpHeadParser {
         throw badRequest("Header section ends in the middle of a line");
     }
 
-    /// @param from behind the first line
-    /// @param isResponse of a service, where a length that is told twice alike is taken
+    /// @param from the position after the start line
+    /// @param isResponse whether this is a service's response, which may repeat `Content-Length`
+    ///     with the same value
     void parseHeaders(int from, boolean isResponse) throws BadMessageException {
         int position = from;
         while (bytes[position] != '\r') {
@@ -99,7 +102,8 @@ final class HttpHeadParser {
         return b == ' ' || b == '\t';
     }
 
-    /// By length first: most fields are none of these.
+    /// Handles the headers that affect framing or the connection. Switches on the name's length
+    /// first, because most headers are none of these.
     private void inspectHeader(int index, int nameLength, boolean isResponse) throws BadMessageException {
         switch (nameLength) {
             case 2 -> hasHopByHopHeaders |= fields.isNamed(index, "te");
@@ -144,7 +148,7 @@ final class HttpHeadParser {
                 }
             }
             default -> {
-                // Means nothing to the connection.
+                // Does not affect the connection.
             }
         }
     }
@@ -168,7 +172,7 @@ final class HttpHeadParser {
 
     private void parseConnection(String value) throws BadMessageException {
         if (value.equalsIgnoreCase("keep-alive") || value.equalsIgnoreCase("close")) {
-            // By far the most: it says nothing that is needed later.
+            // The common case. The header is not needed later.
             keepAlive |= value.length() > 5;
             connectionClose |= value.length() == 5;
             fields.removeLast();
@@ -201,7 +205,7 @@ final class HttpHeadParser {
                                         + option.strip()
                                         + ", which is an end-to-end header");
                 default -> {
-                    // Removed with the others.
+                    // Removed together with the hop-by-hop headers.
                 }
             }
         }

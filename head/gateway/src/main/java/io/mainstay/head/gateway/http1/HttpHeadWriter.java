@@ -8,7 +8,8 @@ import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Puts a head together in one array, which goes into a buffer at once. One for each event loop; used again and again.
+/// Builds an HTTP/1.1 message head in one array, then copies it into a buffer in one step. Each
+/// event loop reuses one instance.
 public final class HttpHeadWriter implements HeaderFields.Sink {
 
     private static final byte[] CRLF = {'\r', '\n'};
@@ -64,9 +65,9 @@ public final class HttpHeadWriter implements HeaderFields.Sink {
         return write(name).write(": ").write(value).write(CRLF);
     }
 
-    /// All fields but those that end with a connection and those that say how long a body is.
+    /// Writes the headers, except the hop-by-hop ones, which include `Transfer-Encoding`.
     ///
-    /// @param hasHopByHopHeaders whether there are some that end with the connection
+    /// @param hasHopByHopHeaders whether there are any hop-by-hop headers to remove
     public HttpHeadWriter headers(HeaderFields fields, boolean hasHopByHopHeaders) {
         if (hasHopByHopHeaders) {
             HopByHopHeaders.remove(fields);
@@ -82,7 +83,7 @@ public final class HttpHeadWriter implements HeaderFields.Sink {
         return write(CHUNKED);
     }
 
-    /// Ends the head.
+    /// Ends the head and returns it in a new buffer.
     public ByteBuf finish(ByteBufAllocator allocator) {
         write(CRLF);
         return allocator.directBuffer(end).writeBytes(bytes, 0, end);

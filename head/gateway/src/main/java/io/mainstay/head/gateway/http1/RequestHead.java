@@ -4,15 +4,15 @@ import io.mainstay.gateway.http.HeaderFields;
 
 import org.jspecify.annotations.Nullable;
 
-/// The head of a request.
+/// The request line and headers of a request.
 ///
-/// @param path percent-encoded, begins with `/`; `*` of OPTIONS
-/// @param query without `?`, `null` if there is none
-/// @param length of the body; -1: it comes in chunks
+/// @param path percent-encoded and starting with `/`, or `*` for OPTIONS
+/// @param query the query without `?`, or `null` if there is none
+/// @param length the body length, or -1 if the body is chunked
 /// @param keepAlive whether more requests may follow on the connection
-/// @param supportsChunked whether the client understands answers in chunks
-/// @param upgrade whether it asks for a WebSocket
-/// @param hasHopByHopHeaders whether there are fields that end with this connection
+/// @param supportsChunked whether the client supports chunked responses
+/// @param upgrade whether the client requests a WebSocket upgrade
+/// @param hasHopByHopHeaders whether the request has hop-by-hop headers
 public record RequestHead(
         String method,
         String path,
@@ -26,7 +26,7 @@ public record RequestHead(
 
     private static final int MAX_TARGET_BYTES = 16 << 10;
 
-    /// @param end of the head in the array, which is the record's from now on
+    /// @param end the end of the head in the array; the record takes ownership of the array
     public static RequestHead parse(byte[] bytes, int end) throws BadMessageException {
         HttpHeadParser parser = new HttpHeadParser(bytes, end);
         int lineEnd = parser.lineEnd(0);
@@ -61,10 +61,10 @@ public record RequestHead(
         return build(parser, name, toOriginForm(name, address, parser.fields), http11);
     }
 
-    /// Of HTTP/2, which tells all this in fields of its own.
+    /// Creates the head of an HTTP/2 request from its pseudo-headers and headers.
     ///
-    /// @param fields with `host`
-    /// @param endStream whether no body follows
+    /// @param fields the headers, including `host`
+    /// @param endStream whether the request has no body
     public static RequestHead fromHttp2(String method, String target, HeaderFields fields, boolean endStream)
             throws BadMessageException {
         if (!HeaderFields.isValidName(method) || method.equals("CONNECT")) {
@@ -129,7 +129,7 @@ public record RequestHead(
         return method;
     }
 
-    /// The absolute form names the host a second time: both must be the same.
+    /// Converts an absolute-form target to origin form. Its host must equal the `Host` header.
     private static String toOriginForm(String method, String target, HeaderFields fields)
             throws BadMessageException {
         if (target.startsWith("/") || (target.equals("*") && method.equals("OPTIONS"))) {

@@ -2,7 +2,7 @@ package io.mainstay.head.gateway.http1;
 
 import org.jspecify.annotations.Nullable;
 
-/// Refuses addresses that a service could understand as another one than the routes did.
+/// Rejects request targets that a service could interpret differently than the routes did.
 public final class RequestTargetValidator {
 
     private RequestTargetValidator() {}
@@ -41,9 +41,9 @@ public final class RequestTargetValidator {
         return high < 0 || low < 0 ? -1 : high * 16 + low;
     }
 
-    /// Returns the first segment that is `.` or `..`, or `null`. Such a segment leads out of the
-    /// path that a route was chosen by. Services resolve it, encoded or not, and some take an
-    /// encoded slash or backslash for a separator.
+    /// Returns the first segment that is `.` or `..`, or `null`. Such a segment escapes the path
+    /// that selected the route. Services resolve it whether or not it is encoded, and some treat an
+    /// encoded slash or backslash as a separator.
     public static @Nullable String findDotSegment(String path) {
         int from = 0;
         for (int i = 0; i <= path.length(); i++) {
@@ -61,7 +61,7 @@ public final class RequestTargetValidator {
 
     private static boolean isDotSegment(String path, int from, int to) {
         int dots = 0;
-        // Parameters do not belong to the name.
+        // Path parameters are not part of the segment's name.
         for (int position = from; position < to && path.charAt(position) != ';'; dots++) {
             if (path.charAt(position) == '.') {
                 position++;

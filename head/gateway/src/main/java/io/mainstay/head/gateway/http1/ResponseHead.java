@@ -4,12 +4,13 @@ import io.mainstay.gateway.http.HeaderFields;
 
 import java.util.Arrays;
 
-/// The head of an answer.
+/// The status and headers of a response.
 ///
 /// @param status 100 to 999
-/// @param length of the body; -1: it comes in chunks; -2: it ends with the connection
-/// @param keepAlive whether the connection can be used again
-/// @param hasHopByHopHeaders whether there are fields that end with this connection
+/// @param length the body length; -1 if the body is chunked, -2 if it ends when the connection
+///     closes
+/// @param keepAlive whether the connection can be reused
+/// @param hasHopByHopHeaders whether the response has hop-by-hop headers
 public record ResponseHead(
         int status, HeaderFields fields, long length, boolean keepAlive, boolean hasHopByHopHeaders) {
 
@@ -18,7 +19,7 @@ public record ResponseHead(
 
     private static final byte[] VERSION_PREFIX = {'H', 'T', 'T', 'P', '/', '1', '.'};
 
-    /// Of `HTTP/1.1 200 …`.
+    /// Parses the status code from a line such as `HTTP/1.1 200 …`.
     private static int status(byte[] bytes, int lineEnd) throws BadMessageException {
         boolean valid = lineEnd >= 12 && Arrays.equals(bytes, 0, 7, VERSION_PREFIX, 0, 7);
         valid = valid && (bytes[7] == '0' || bytes[7] == '1') && bytes[8] == ' ';
@@ -33,7 +34,7 @@ public record ResponseHead(
         return status;
     }
 
-    /// @param headRequest whether the request was HEAD
+    /// @param headRequest whether the request method was HEAD
     public static ResponseHead parse(byte[] bytes, int end, boolean headRequest)
             throws BadMessageException {
         HttpHeadParser parser = new HttpHeadParser(bytes, end);

@@ -1,5 +1,5 @@
-/// HTTP/1.1 as bytes. What two servers could understand in two ways is refused and never mended
-/// (RFC 9112). Start with [Http1MessageReader].
+/// Parses and writes HTTP/1.1. A message that two servers could interpret differently is rejected,
+/// never repaired (RFC 9112). Start with [Http1MessageReader].
 @NullMarked
 package io.mainstay.head.gateway.http1;
 

@@ -6,9 +6,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// One address that requests are sent to, and how it does. Shared by all event loops; thread-safe.
+/// An upstream address and its health. Shared by all event loops; thread-safe.
 ///
-/// After a few failures in a row it is left out for a while, which doubles each time; the first request afterwards tells whether it is back.
+/// After a few consecutive failures the instance is ejected for a period that doubles each time.
+/// The first request after that period shows whether it has recovered.
 public final class BackendInstance {
 
     private static final int EJECTION_THRESHOLD = 3;
@@ -22,7 +23,7 @@ public final class BackendInstance {
     private final boolean configured;
     private final String certificate;
 
-    /// The same address without a client certificate; `null`: this is it.
+    /// The same address without a client certificate, or `null` if this is that instance.
     private final @Nullable BackendInstance base;
 
     private final Map<String, BackendInstance> byCertificate = new ConcurrentHashMap<>(0);
@@ -33,8 +34,8 @@ public final class BackendInstance {
     private volatile long ejectedUntilNanos;
     private volatile boolean ejected;
 
-    /// @param host name or address
-    /// @param configured whether an operator wrote the address down
+    /// @param host a host name or IP address
+    /// @param configured whether an operator configured the address explicitly
     BackendInstance(String host, int port, boolean secure, boolean configured) {
         this(host, port, secure, configured, "", null);
     }
@@ -70,9 +71,10 @@ public final class BackendInstance {
         return configured;
     }
 
-    /// The same for requests that show a client certificate: it has connections of its own.
+    /// Returns the variant for requests that present a client certificate. It has its own
+    /// connections.
     ///
-    /// @param certificateName its name; empty: none
+    /// @param certificateName the certificate's name, or empty for none
     public BackendInstance withClientCertificate(String certificateName) {
         return certificateName.isEmpty() || !secure
                 ? this
@@ -80,17 +82,17 @@ public final class BackendInstance {
                         certificateName, _ -> new BackendInstance(host, port, true, configured, certificateName, this));
     }
 
-    /// Name of the client certificate that is shown; empty: none.
+    /// Returns the name of the client certificate to present, or an empty string for none.
     String certificate() {
         return certificate;
     }
 
-    /// As `Host` has it.
+    /// Returns the address in the format of a `Host` header.
     public String authority() {
         return port == (secure ? 443 : 80) ? host : host + ":" + port;
     }
 
-    /// Requests under way.
+    /// Returns the number of requests in flight.
     public int inFlight() {
         return inFlight.get();
     }
@@ -103,17 +105,19 @@ public final class BackendInstance {
         inFlight.decrementAndGet();
     }
 
-    /// How long an idle connection can be trusted: less than this address was seen to keep one.
+    /// Returns how long an idle connection is safe to reuse. This is shorter than the instance was
+    /// observed to keep one open.
     long idleTimeoutNanos() {
         return idleTimeoutNanos;
     }
 
-    /// It has closed a connection that was idle for so long.
+    /// Shortens the idle timeout after the instance closed a connection that was idle for
+    /// `idleForNanos`.
     void onIdleConnectionClosed(long idleForNanos) {
         idleTimeoutNanos = Math.clamp(idleForNanos * 3 / 4, MIN_IDLE_TIMEOUT_NANOS, idleTimeoutNanos);
     }
 
-    /// Whether requests go elsewhere if they can.
+    /// Whether requests should go to other instances if possible.
     public boolean isEjected(long nowNanos) {
         return ejected && ejectedUntilNanos - nowNanos > 0;
     }
@@ -129,7 +133,8 @@ public final class BackendInstance {
         }
     }
 
-    /// @param ejectImmediately whether this failure is proof enough: nobody listens there
+    /// @param ejectImmediately whether this one failure is conclusive, because nothing listens at
+    ///     the address
     public void recordFailure(boolean ejectImmediately, long nowNanos) {
         if (failures.incrementAndGet() >= EJECTION_THRESHOLD || ejectImmediately || ejected) {
             int doublings = Math.min(ejections.getAndIncrement(), MAX_DOUBLINGS);

@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Addresses of host names. Names are looked up on threads of their own, never on an event loop, and each answer holds for some seconds. Thread-safe.
+/// Resolves host names and caches each result for a few seconds. Lookups run on their own threads,
+/// never on an event loop. Thread-safe.
 final class DnsCache {
 
     private static final long TTL_NANOS = 10_000_000_000L;
@@ -28,7 +29,7 @@ final class DnsCache {
         this.clock = clock;
     }
 
-    /// At least one address, or an [UnknownHostException].
+    /// Completes with at least one address, or fails with an [UnknownHostException].
     CompletableFuture<List<InetAddress>> resolve(String host) {
         long now = clock.nanoTime();
         CacheEntry cached = entries.get(host);
@@ -59,7 +60,7 @@ final class DnsCache {
         try {
             result.complete(List.of(InetAddress.getAllByName(host)));
         } catch (UnknownHostException | RuntimeException e) {
-            // The next request asks again.
+            // Do not cache the failure, so that the next request retries.
             entries.remove(host);
             result.completeExceptionally(e);
         }

@@ -14,7 +14,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 
 import org.jspecify.annotations.Nullable;
 
-/// One connection to a service. It has one request at a time and is used again if both sides were complete.
+/// One HTTP/1.1 connection to a service. Carries one request at a time, and is reused if both the
+/// request and the response were complete.
 public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter
         implements Http1MessageReader.ReadListener, UpstreamChannel {
 
@@ -69,7 +70,8 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter
         idleSinceNanos = nanos;
     }
 
-    /// It waits for its first request: like one that has had some, it may have been closed before the next.
+    /// Treats a preconnected connection as reused, because the service may close it before its
+    /// first request.
     void markPreconnected() {
         requests = 1;
     }
@@ -157,7 +159,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter
         ByteBuf in = (ByteBuf) message;
         UpstreamListener current = listener;
         if (current == null) {
-            // Nobody asked: whatever this is, it must not become the answer to the next request.
+            // Unsolicited bytes must not become the response to the next request.
             in.release();
             from.close();
             return;
@@ -172,7 +174,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter
                 current.onBody(in.readRetainedSlice(in.readableBytes()));
             }
             if (pendingTrailers != null) {
-                // What comes behind an answer must not become the next one.
+                // Bytes after the end of a response must not become the next response.
                 finish(!in.isReadable());
             }
         } catch (BadMessageException e) {
@@ -217,7 +219,8 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter
         pendingTrailers = trailers;
     }
 
-    /// First gives the connection back, then tells the asker: the client's next request finds it then.
+    /// Returns the connection to the pool before notifying the listener, so that the client's next
+    /// request can reuse it.
     private void finish(boolean clean) {
         UpstreamListener current = listener;
         HeaderFields trailers = pendingTrailers;

@@ -13,12 +13,13 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Connections over HTTP/2 that one event loop has, one for each service's address. Without TLS the service must speak it without being asked, as gRPC's servers do.
+/// Holds the upstream HTTP/2 connections of one event loop, one per address. Without TLS the
+/// service must support HTTP/2 with prior knowledge, as gRPC servers do.
 final class Http2ConnectionPool {
 
     private static final int WINDOW_BYTES = 1 << 20;
 
-    /// One connection, or one that is being made.
+    /// A connection that is open or being opened.
     private static final class PooledConnection {
         private @org.jspecify.annotations.Nullable Channel channel;
         private final ArrayDeque<UpstreamListener> waiting = new ArrayDeque<>();
@@ -95,7 +96,7 @@ final class Http2ConnectionPool {
                                                             .pushEnabled(false)
                                                             .initialWindowSize(WINDOW_BYTES))
                                             .build(),
-                                    // Services open no streams.
+                                    // Services never open streams.
                                     new Http2MultiplexHandler(
                                             new ChannelInboundHandlerAdapter() {
                                                 @Override

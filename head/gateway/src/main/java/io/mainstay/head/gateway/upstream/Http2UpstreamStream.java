@@ -19,7 +19,7 @@ import io.netty.util.ReferenceCountUtil;
 
 import org.jspecify.annotations.Nullable;
 
-/// One request to a service over HTTP/2.
+/// Carries one request to a service over an HTTP/2 stream.
 final class Http2UpstreamStream extends ChannelInboundHandlerAdapter implements UpstreamChannel {
 
     private final BackendInstance backend;
@@ -47,7 +47,8 @@ final class Http2UpstreamStream extends ChannelInboundHandlerAdapter implements 
     @Override
     public void sendHead(GatewayRequest request, SendOptions options) {
         HeaderFields fields = request.fields();
-        // The only word on a connection that HTTP/2 has: gRPC's servers ask for it.
+        // `TE: trailers` is the only hop-by-hop header that HTTP/2 allows, and gRPC servers require
+        // it.
         boolean trailers = fields.listValues("te").contains("trailers");
         HopByHopHeaders.remove(fields);
         Http2Headers headers =
@@ -101,7 +102,7 @@ final class Http2UpstreamStream extends ChannelInboundHandlerAdapter implements 
 
     @Override
     public void startTunnel() {
-        // Nobody asks for it over HTTP/2.
+        // Upgrades are never requested over HTTP/2.
     }
 
     @Override

@@ -11,17 +11,18 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Where requests of strangers never go: the node's own ports, addresses that are no server's, and this machine, unless an operator said so or only this machine
-/// can reach the gateway.
+/// Keeps untrusted clients' requests away from forbidden targets: the node's own ports, addresses
+/// that cannot belong to a server, and loopback addresses. Loopback is allowed if an operator
+/// configured the address, or if only this machine can reach the gateway.
 public final class UpstreamAddressGuard {
 
     private final Supplier<List<Endpoint>> ownEndpoints;
     private final boolean loopbackOnly;
     private final Predicate<InetAddress> isLocal;
 
-    /// @param ownEndpoints what the node listens on at this moment
+    /// @param ownEndpoints supplies the endpoints that the node currently listens on
     /// @param loopbackOnly whether only this machine can reach the gateway
-    /// @param isLocal whether an address is one of this machine's
+    /// @param isLocal tests whether an address belongs to this machine
     UpstreamAddressGuard(
             Supplier<List<Endpoint>> ownEndpoints, boolean loopbackOnly, Predicate<InetAddress> isLocal) {
         this.ownEndpoints = ownEndpoints;
@@ -42,9 +43,9 @@ public final class UpstreamAddressGuard {
         }
     }
 
-    /// Why a request may not go there; empty: it may.
+    /// Returns the reason why the target is forbidden, or an empty string if it is allowed.
     ///
-    /// @param configured whether an operator wrote the address down
+    /// @param configured whether an operator configured the address explicitly
     String rejectionReason(InetAddress address, int port, boolean configured) {
         if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
             return "no server can have the wildcard or multicast address " + address.getHostAddress();

@@ -3,41 +3,42 @@ package io.mainstay.head.gateway.upstream;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.netty.buffer.ByteBuf;
 
-/// The way of one request to a service. On the event loop of its client only.
+/// Carries one request to a service, over an HTTP/1.1 connection or an HTTP/2 stream. Confined to
+/// the client's event loop.
 public interface UpstreamChannel {
 
-    /// How a request is sent.
+    /// Options for sending a request.
     ///
-    /// @param host what the service sees as `Host`; empty: its own address
+    /// @param host the `Host` header for the service, or empty for the instance's own address
     /// @param chunked whether a body of unknown length follows
-    /// @param upgrade whether the connection shall become a WebSocket
-    /// @param hasHopByHopHeaders whether the request has fields that end with the client's
-    ///     connection
+    /// @param upgrade whether to upgrade the connection to a WebSocket
+    /// @param hasHopByHopHeaders whether the request has hop-by-hop headers
     record SendOptions(String host, boolean chunked, boolean upgrade, boolean hasHopByHopHeaders) {}
 
-    /// Sends the head; nothing leaves before [#flush].
+    /// Writes the request head. Nothing is sent before [#flush].
     void sendHead(GatewayRequest request, SendOptions options);
 
-    /// @param chunk of the request's body; released when it is written
+    /// @param chunk part of the request body; released once it is written
     void sendBody(ByteBuf chunk);
 
-    /// The request is complete.
+    /// Marks the request as complete.
     void endRequest();
 
     void flush();
 
-    /// Whether more can be written without filling the memory.
+    /// Whether more can be written without buffering too much.
     boolean isWritable();
 
-    /// Stops or goes on to read the answer.
+    /// Pauses or resumes reading the response.
     void setAutoRead(boolean enabled);
 
-    /// Nobody waits for the answer any more.
+    /// Closes the channel, because the response is no longer needed.
     void abort();
 
-    /// Whether another request was answered on it before, so that it may have closed meanwhile.
+    /// Whether the connection served an earlier request, so that the service may have closed it
+    /// since.
     boolean isReused();
 
-    /// From now on bytes pass as they are.
+    /// Switches to relaying raw bytes.
     void startTunnel();
 }

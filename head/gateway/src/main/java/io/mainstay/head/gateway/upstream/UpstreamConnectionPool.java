@@ -31,8 +31,9 @@ import java.util.concurrent.CompletableFuture;
 
 import javax.net.ssl.SSLParameters;
 
-/// The connections to services that one event loop has. A client and the services it is passed on to share a loop, so nothing is handed between threads and no lock
-/// is needed. The youngest idle connection is taken first: old ones run out by themselves.
+/// Pools the upstream connections of one event loop. A client and its upstream connections share a
+/// loop, so no thread handoff or lock is needed. The most recently used idle connection is taken
+/// first, which lets older ones expire.
 public final class UpstreamConnectionPool {
 
     private static final int MAX_IDLE = 512;
@@ -40,17 +41,17 @@ public final class UpstreamConnectionPool {
     private static final int INITIAL_READ_BYTES = 4 << 10;
     private static final int MAX_READ_BYTES = 64 << 10;
 
-    /// How TLS is spoken to services.
+    /// Provides the TLS contexts for upstream connections.
     public interface TlsContextProvider {
 
-        /// @param certificate name of the one that is shown; empty: none
-        /// @throws IOException if it cannot be used
+        /// @param certificate the name of the client certificate to present, or empty for none
+        /// @throws IOException if the certificate is unusable
         SslContext context(String certificate) throws IOException;
     }
 
-    /// What all event loops share.
+    /// The state shared by the pools of all event loops.
     ///
-    /// @param tls for services that speak it
+    /// @param tls for services that use TLS
     public record Context(DnsCache dns, UpstreamAddressGuard guard, Clock clock, TlsContextProvider tls) {
 
         public static Context of(Threads threads, UpstreamAddressGuard guard, Clock clock, TlsContextProvider tls) {
@@ -65,7 +66,7 @@ public final class UpstreamConnectionPool {
     private final Http2ConnectionPool http2Pool;
     private final Map<BackendInstance, ArrayDeque<Http1UpstreamConnection>> idle = new HashMap<>();
 
-    /// @param channelType of sockets that the loop takes
+    /// @param channelType the socket channel class that matches the event loop
     public UpstreamConnectionPool(EventLoop loop, Class<? extends Channel> channelType, Context shared) {
         this.http2Pool = new Http2ConnectionPool(this);
         this.loop = loop;
@@ -77,15 +78,15 @@ public final class UpstreamConnectionPool {
         return headWriter;
     }
 
-    /// As [#acquire], over HTTP/2, where one connection has many requests.
+    /// Like [#acquire], but opens a stream on a multiplexed HTTP/2 connection.
     public void acquireStream(BackendInstance backend, int connectTimeoutMs, UpstreamListener listener) {
         http2Pool.acquire(backend, connectTimeoutMs, listener);
     }
 
-    /// Gives `listener` a connection, now or later, or a failure.
+    /// Gives `listener` a connection or a failure, now or later.
     ///
-    /// @param newConnection whether it must be a new one
-    /// @param connectTimeoutMs at most
+    /// @param newConnection whether to bypass the idle connections
+    /// @param connectTimeoutMs the timeout for opening a connection
     public void acquire(BackendInstance backend, boolean newConnection, int connectTimeoutMs, UpstreamListener listener) {
         Http1UpstreamConnection pooled = newConnection ? null : pollIdle(backend);
         if (pooled != null) {
@@ -116,7 +117,8 @@ public final class UpstreamConnectionPool {
                 });
     }
 
-    /// Makes a connection before a request needs it, unless a fresh one is idle. Called from time to time.
+    /// Opens a connection before a request needs it, unless a recently used one is idle. Called
+    /// periodically.
     public void preconnect(BackendInstance backend, int connectTimeoutMs) {
         ArrayDeque<Http1UpstreamConnection> idleConnections = idle.get(backend);
         if (idleConnections != null
@@ -143,12 +145,12 @@ public final class UpstreamConnectionPool {
 
                     @Override
                     public void onFailure(UpstreamFailure failure) {
-                        // A request will find out.
+                        // Ignored; the next request will detect the failure.
                     }
                 });
     }
 
-    /// A connection that is made.
+    /// Sets up a new connection and receives the result of the connect.
     interface ConnectHandler {
         ChannelHandler handler();
 
@@ -156,7 +158,7 @@ public final class UpstreamConnectionPool {
 
         void onFailure(UpstreamFailure failure);
 
-        /// What is spoken, for TLS to agree on; empty: HTTP/1.1.
+        /// Returns the protocol to negotiate with ALPN, or an empty string for HTTP/1.1.
         default String protocol() {
             return "";
         }
@@ -191,7 +193,7 @@ public final class UpstreamConnectionPool {
             if (newest.isActive() && now - newest.idleSinceNanos() < backend.idleTimeoutNanos()) {
                 return newest;
             }
-            // Those below have waited longer still.
+            // The remaining connections have been idle even longer.
             newest.context().close();
         }
         return null;
@@ -316,7 +318,7 @@ public final class UpstreamConnectionPool {
         }
     }
 
-    /// Closes what has been idle for too long. Called from time to time.
+    /// Closes the connections that have been idle for too long. Called periodically.
     public void closeExpired() {
         long now = shared.clock.nanoTime();
         for (ArrayDeque<Http1UpstreamConnection> idleConnections : List.copyOf(idle.values())) {

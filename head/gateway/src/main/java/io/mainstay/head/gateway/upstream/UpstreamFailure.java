@@ -1,11 +1,11 @@
 package io.mainstay.head.gateway.upstream;
 
-/// Why a service did not answer.
+/// The reason why a service did not respond.
 ///
-/// @param message for people, without the name of the service
+/// @param message the human-readable text, which follows the service's name
 public record UpstreamFailure(Cause cause, String message) {
 
-    /// What went wrong, with the status that a client gets for it.
+    /// The kind of failure, with the HTTP status that the client receives.
     public enum Cause {
         NO_INSTANCE(503, "no-instance"),
         FORBIDDEN(502, "forbidden-target"),
@@ -32,12 +32,12 @@ public record UpstreamFailure(Cause cause, String message) {
             return status;
         }
 
-        /// For programs.
+        /// Returns the machine-readable error code.
         public String code() {
             return code;
         }
 
-        /// Whether nothing of the request can have reached a service.
+        /// Whether the failure happened before any part of the request could reach a service.
         public boolean isBeforeSending() {
             return this == REFUSED
                     || this == CONNECT_TIMEOUT

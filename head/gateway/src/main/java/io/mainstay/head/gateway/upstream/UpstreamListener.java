@@ -4,31 +4,33 @@ import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.head.gateway.http1.ResponseHead;
 import io.netty.buffer.ByteBuf;
 
-/// Who has sent a request over a connection and takes the answer. On the event loop of both.
+/// Receives the events of one upstream request, from the connect to the end of the response. Called
+/// on the event loop that the client and upstream connections share.
 public interface UpstreamListener {
 
-    /// @param connection ready for the request
+    /// @param connection ready to send the request
     void onConnected(UpstreamChannel connection);
 
-    /// An answer before the answer, as `100 Continue`.
+    /// Called for an interim response, such as `100 Continue`.
     void onInterim(ResponseHead head);
 
     void onHead(ResponseHead head);
 
-    /// @param chunk the asker's to release
+    /// @param chunk the listener must release it
     void onBody(ByteBuf chunk);
 
-    /// The answer is complete; the connection is no longer the asker's.
+    /// Called when the response is complete. The listener must not use the connection afterwards.
     ///
-    /// @param trailers fields behind the body; to be read only
+    /// @param trailers the headers after the body; must not be modified
     void onComplete(HeaderFields trailers);
 
-    /// There will be no (more) answer; the connection is gone. May come before [#onConnected].
+    /// Called when the connection is lost and no more of the response will arrive. May be called
+    /// before [#onConnected].
     void onFailure(UpstreamFailure failure);
 
-    /// What was read just now is complete: time to send it on.
+    /// Called at the end of a read, when the received bytes should be flushed to the client.
     void onReadComplete();
 
-    /// Whether more of the request can be written.
+    /// Reports whether more of the request can be written.
     void onWritabilityChanged(boolean writable);
 }

@@ -19,31 +19,35 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Chooses the instance that a request goes to, from the registry's view in this process: what is registered or gone counts from the next request on. Thread-safe.
+/// Chooses the instance for a request from this process's view of the registry. A registration or
+/// removal takes effect with the next request. Thread-safe.
 ///
-/// One that fails is passed over while there are others.
+/// An ejected instance is skipped while others are available.
 public final class UpstreamLoadBalancer {
 
-    /// Spreads turns evenly, whatever the weights are.
+    /// Step of a low-discrepancy sequence, which spreads requests evenly for any weights.
     private static final double GOLDEN_RATIO_STEP = 0.6180339887498949;
 
-    /// Spreads another choice evenly, independently of the first.
+    /// Step of a second, independent sequence, used for slow start.
     private static final double PLASTIC_RATIO_STEP = 0.7548776662466927;
 
-    /// Clients may name some, where a route lets them.
+    /// Bounds the address cache, because some routes let clients choose the target.
     private static final int MAX_ADDRESSES = 10_000;
 
-    /// The present view of a service; `null`: there is none.
+    /// Looks up the current view of a service, or `null` if it is not registered.
     public interface RegistryLookup {
 
-        /// @param service in capitals
+        /// @param service the name in upper case
         @Nullable ServiceInstancesView of(String namespace, String service);
     }
 
+    /// The instances that can receive a service's requests.
+    ///
     /// @param view `null` for a fixed list of servers
-    /// @param cumulativeWeights sums from the first on
-    /// @param upSinceMs Unix time from which on each is up
-    /// @param sameZone those of the gateway's zone; `null`: there are none, or all are
+    /// @param cumulativeWeights the running sum of the instances' weights
+    /// @param upSinceMs the Unix time since which each instance is up
+    /// @param sameZone the instances in the gateway's zone, or `null` if that is none or all of
+    ///     them
     private record Candidates(
             @Nullable ServiceInstancesView view,
             List<BackendInstance> backends,
@@ -65,14 +69,14 @@ public final class UpstreamLoadBalancer {
     private final Map<TargetUrl, BackendInstance> addresses = new ConcurrentHashMap<>();
     private final AtomicInteger counter = new AtomicInteger();
 
-    /// @param zone of the gateway; empty: nobody said
+    /// @param zone the gateway's zone, or empty if not configured
     public UpstreamLoadBalancer(RegistryLookup registry, String zone, Clock clock) {
         this.registry = registry;
         this.zone = zone;
         this.clock = clock;
     }
 
-    /// The place of an address, always the same for the same one.
+    /// Returns the shared [BackendInstance] for an address.
     public BackendInstance backend(String host, int port, boolean secure, boolean configured) {
         String key = (secure ? "s" : "p") + (configured ? "n" : "r") + port + "/" + host;
         BackendInstance cached = backends.get(key);
@@ -81,10 +85,10 @@ public final class UpstreamLoadBalancer {
                 : backends.computeIfAbsent(key, _ -> new BackendInstance(host, port, secure, configured));
     }
 
-    /// Where a request for `url` goes.
+    /// Chooses the instance for a request to `url`.
     ///
-    /// @param tried those that have failed for this request
-    /// @return `null`: no (other) instance is up
+    /// @param tried the instances that have already failed for this request
+    /// @return `null` if no untried instance is up
     public @Nullable BackendInstance choose(TargetUrl url, LoadBalancingPolicy balance, GatewayRequest request, Set<BackendInstance> tried) {
         if (!url.scheme().equals("lb")) {
             BackendInstance cached = addresses.get(url);
@@ -108,7 +112,7 @@ public final class UpstreamLoadBalancer {
         };
     }
 
-    /// All instances that are up and have not failed lately.
+    /// Returns all instances that are up and not ejected.
     public List<BackendInstance> healthyInstances(TargetUrl url, LoadBalancingPolicy balance) {
         long now = clock.nanoTime();
         Candidates candidates = url.scheme().equals("lb") ? candidatesFor(url.host(), balance) : null;
@@ -119,13 +123,14 @@ public final class UpstreamLoadBalancer {
         return all.stream().filter(backend -> !backend.isEjected(now)).toList();
     }
 
-    /// Whether one of them can be asked.
+    /// Whether any of the candidates is neither ejected nor already tried.
     private boolean hasHealthyInstance(Candidates some, Set<BackendInstance> tried) {
         long now = clock.nanoTime();
         return some.backends.stream().anyMatch(backend -> !backend.isEjected(now) && !tried.contains(backend));
     }
 
-    /// Which part of its load an instance gets that has come up lately: 0.1 to 1.
+    /// Returns the fraction of its normal load, 0.1 to 1, that a recently started instance
+    /// receives.
     private double slowStartFactor(Candidates candidates, int index, long slowStartMs) {
         long ageMs = slowStartMs == 0 ? 0 : clock.wallMs() - candidates.upSinceMs[index];
         return ageMs >= slowStartMs ? 1 : Math.max(0.1, (double) ageMs / slowStartMs);
@@ -141,7 +146,7 @@ public final class UpstreamLoadBalancer {
         return created;
     }
 
-    /// Whether there is an instance that was not tried; an address of its own always counts.
+    /// Whether the service has an instance that was not tried yet. Always `false` for a direct URL.
     public boolean hasUntried(TargetUrl url, LoadBalancingPolicy balance, Set<BackendInstance> tried) {
         if (!url.scheme().equals("lb")) {
             return false;
@@ -150,7 +155,7 @@ public final class UpstreamLoadBalancer {
         return candidates != null && !tried.containsAll(candidates.backends);
     }
 
-    /// @param service in capitals
+    /// @param service the name in upper case
     public boolean isRegistered(String service) {
         return registry.of(InstanceKey.DEFAULT_NAMESPACE, service) != null;
     }
@@ -161,7 +166,7 @@ public final class UpstreamLoadBalancer {
         }
         String namespace = balance.namespace();
         ServiceInstancesView view = registry.of(namespace, service.toUpperCase(Locale.ROOT));
-        // Names of services have no slash.
+        // Service names contain no slash.
         String name =
                 namespace.equals(InstanceKey.DEFAULT_NAMESPACE)
                         ? service
@@ -190,7 +195,7 @@ public final class UpstreamLoadBalancer {
         return new Candidates(null, all, sums, true, new long[sums.length], null);
     }
 
-    @SuppressWarnings("ReferenceEquality") // each change makes a new view
+    @SuppressWarnings("ReferenceEquality") // each change creates a new view
     private static boolean sameView(@Nullable ServiceInstancesView backend, ServiceInstancesView other) {
         return backend == other;
     }
@@ -228,7 +233,7 @@ public final class UpstreamLoadBalancer {
             RegisteredInstance instance = instances.get(index);
             boolean secure = !instance.port().enabled() && instance.securePort().enabled();
             String host =
-                    // A certificate names the host.
+                    // TLS needs the host name, to match the certificate.
                     secure || instance.ip().isEmpty() ? instance.host() : instance.ip();
             int port = (secure ? instance.securePort() : instance.port()).number();
             up.add(backend(host, port, secure, false));
@@ -250,7 +255,7 @@ public final class UpstreamLoadBalancer {
             int index = (from + i) % all.size();
             BackendInstance backend = all.get(index);
             double weight = candidates.weight(index) * slowStartFactor(candidates, index, slowStartMs);
-            // One that has failed lately comes behind all others.
+            // An ejected instance ranks behind all others.
             double load = (backend.inFlight() + 1.0) / weight + (backend.isEjected(now) ? 1e9 : 0);
             if (load < minLoad && !tried.contains(backend)) {
                 best = backend;
@@ -260,7 +265,8 @@ public final class UpstreamLoadBalancer {
         return best;
     }
 
-    /// The instance that the key ranks highest: when one goes, only its own keys move.
+    /// Chooses by weighted rendezvous hashing, so that removing an instance moves only its own
+    /// keys.
     private @Nullable BackendInstance rendezvousHash(Candidates candidates, String key, Set<BackendInstance> tried) {
         long now = clock.nanoTime();
         BackendInstance best = null;
@@ -278,7 +284,7 @@ public final class UpstreamLoadBalancer {
         return best;
     }
 
-    /// Between 0 and 1, without a pattern in near numbers.
+    /// Hashes a number to a value between 0 and 1. Nearby numbers give unrelated values.
     private static double toUnitInterval(long number) {
         long mixed = (number ^ (number >>> 32)) * 0x9E3779B97F4A7C15L;
         mixed = (mixed ^ (mixed >>> 29)) * 0xBF58476D1CE4E5B9L;
@@ -306,7 +312,7 @@ public final class UpstreamLoadBalancer {
                 warmingUp = warmingUp == null ? backend : warmingUp;
             }
         }
-        // All that are left have failed lately: one of them is better than none.
+        // If all remaining instances are ejected, trying one is better than failing.
         return warmingUp == null ? ejected : warmingUp;
     }
 

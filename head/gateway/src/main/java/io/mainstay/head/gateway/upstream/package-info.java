@@ -1,5 +1,5 @@
-/// The side of the services: which instance is asked, whether it is well, and connections to it.
-/// Start with [UpstreamConnectionPool].
+/// Implements the upstream side of the gateway: load balancing, passive health tracking and
+/// connection pooling. Start with [UpstreamConnectionPool].
 @NullMarked
 package io.mainstay.head.gateway.upstream;
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import java.net.InetAddress;
 import java.util.List;
 
-/// Decisions alone: nothing connects here.
+/// Tests the guard's decisions only; nothing opens a connection.
 class UpstreamAddressGuardTest {
 
     private static final List<Endpoint> OWN =

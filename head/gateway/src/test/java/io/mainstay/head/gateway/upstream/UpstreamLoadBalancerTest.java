@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Who gets how many of a thousand requests, in virtual time.
+/// Checks how a thousand requests are distributed over instances, in virtual time.
 class UpstreamLoadBalancerTest {
 
     private long nowMs = 1_000_000;

@@ -10,14 +10,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads the fields of a record in order. A length is believed only as far as there are bytes.
+/// Reads the fields of a jute record in order. Declared lengths are checked against the available
+/// bytes.
 ///
-/// Integers are big-endian; text and bytes have their length (4) in front, where -1 is an absent value; lists their count (4).
+/// Integers are big-endian. Strings and buffers have a 4-byte length prefix, where -1 means null.
+/// Lists have a 4-byte count.
 public final class JuteReader {
 
     private final ByteBuf in;
 
-    /// @param in stays the caller's
+    /// @param in the caller keeps ownership of this buffer
     public JuteReader(ByteBuf in) {
         this.in = in;
     }
@@ -48,7 +50,7 @@ public final class JuteReader {
         return in.isReadable();
     }
 
-    /// Text; an absent one is empty.
+    /// Reads a string. A null string is returned as empty.
     public String readString() throws MalformedRecordException {
         int length = readLength(1);
         if (length <= 0) {

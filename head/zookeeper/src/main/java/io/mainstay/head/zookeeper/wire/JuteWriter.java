@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.List;
 
-/// Writes the fields of a record in order; see [JuteReader].
+/// Writes the fields of a jute record in order; see [JuteReader].
 public final class JuteWriter {
 
     private final ByteBuf out;
@@ -54,7 +54,7 @@ public final class JuteWriter {
         return this;
     }
 
-    /// What a znode holds.
+    /// Writes a znode's data.
     public JuteWriter writeData(Znode node) {
         return node.hasData() ? node.readData(this::writeBuffer) : writeInt(-1);
     }
@@ -84,7 +84,7 @@ public final class JuteWriter {
         return this;
     }
 
-    /// ZooKeeper's `Stat`: 68 bytes.
+    /// Writes ZooKeeper's `Stat`: 68 bytes.
     public JuteWriter writeStat(Znode node) {
         out.writeLong(node.czxid())
                 .writeLong(node.mzxid())

@@ -1,6 +1,6 @@
 package io.mainstay.head.zookeeper.wire;
 
-/// A client sent bytes that are not the record that was expected.
+/// Thrown when a client's bytes are not a valid record of the expected type.
 public final class MalformedRecordException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 package io.mainstay.head.zookeeper.wire;
 
-/// What a request is, by its number on the wire.
+/// The opcodes of ZooKeeper requests.
 public final class OpCode {
 
     public static final int CREATE = 1;
@@ -34,12 +34,12 @@ public final class OpCode {
     public static final int CREATE_SESSION = -10;
     public static final int CLOSE_SESSION = -11;
 
-    /// A failed part of a multi.
+    /// Marks a failed operation in a multi response.
     public static final int ERROR = -1;
 
     private OpCode() {}
 
-    /// Four letters for people, as ZooKeeper shows them.
+    /// Returns the four-letter abbreviation that ZooKeeper shows in connection stats.
     public static String abbreviation(int type) {
         return switch (type) {
             case 0 -> "NA";

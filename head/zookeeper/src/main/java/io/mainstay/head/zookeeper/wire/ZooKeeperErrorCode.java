@@ -2,7 +2,7 @@ package io.mainstay.head.zookeeper.wire;
 
 import io.mainstay.coordination.api.CoordinationError;
 
-/// ZooKeeper's numbers for what went wrong.
+/// ZooKeeper's error codes.
 public final class ZooKeeperErrorCode {
 
     public static final int OK = 0;
@@ -19,7 +19,8 @@ public final class ZooKeeperErrorCode {
 
     private ZooKeeperErrorCode() {}
 
-    /// The connection is closed in place of an answer where this says so, see [#closesConnection].
+    /// Maps an error to its wire code. Some errors close the connection instead, see
+    /// [#closesConnection].
     public static int of(CoordinationError error) {
         return switch (error) {
             case NO_NODE -> NO_NODE;
@@ -38,7 +39,8 @@ public final class ZooKeeperErrorCode {
         };
     }
 
-    /// Whether a client learns of this by losing its connection: it then asks another node, or tells its application that the outcome is not known.
+    /// Returns whether the error is reported by closing the connection. The client then tries
+    /// another node, or reports an unknown outcome to its application.
     public static boolean closesConnection(CoordinationError error) {
         return switch (error) {
             case SESSION_EXPIRED, SESSION_MOVED, UNAVAILABLE, UNKNOWN -> true;

@@ -7,14 +7,14 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Cuts what a client sends into frames: length (4), record. The first four bytes of a connection
-/// may be a word instead, which operators' tools send.
+/// Splits a client's bytes into frames: length (4), record. The first four bytes of a connection
+/// may instead be a four-letter command from an admin tool.
 ///
-/// Hands on a [ByteBuf] for each frame, which its receiver releases; a [FourLetterWord]; or
+/// Emits a [ByteBuf] per frame, which the receiver must release, or a [FourLetterWord], or an
 /// [OversizedRequest].
 public final class ZooKeeperFrameDecoder extends ByteToMessageDecoder {
 
-    /// A client that announces more is not believed.
+    /// A larger declared length closes the connection instead of being skipped.
     private static final int MAX_SKIPPED_BYTES = 256 << 20;
 
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
@@ -23,13 +23,13 @@ public final class ZooKeeperFrameDecoder extends ByteToMessageDecoder {
     private boolean isFirstFrame = true;
     private long bytesToSkip;
 
-    /// Four letters in place of a first frame.
+    /// A four-letter command sent instead of the first frame.
     public record FourLetterWord(String word) {}
 
-    /// A request above the limit; its body has been passed over, or will be.
+    /// A request above the size limit. Its body has been or will be skipped.
     public record OversizedRequest(int xid, int type, int bytes) {}
 
-    /// @param maxFrameBytes of a frame
+    /// @param maxFrameBytes the max size of a frame
     public ZooKeeperFrameDecoder(int maxFrameBytes) {
         this.maxFrameBytes = maxFrameBytes;
     }

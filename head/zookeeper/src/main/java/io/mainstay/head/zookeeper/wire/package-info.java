@@ -1,4 +1,5 @@
-/// The bytes of ZooKeeper's client protocol: jute records in frames. Start with [JuteReader].
+/// The wire format of ZooKeeper's client protocol: jute records in length-prefixed frames. Start
+/// with [JuteReader].
 @NullMarked
 package io.mainstay.head.zookeeper.wire;
 

@@ -17,15 +17,19 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Takes the place of the class with which Curator's tests disturb a server: who creates the first znode below `/mylock` loses the connection before the answer, and for six
-/// seconds nobody may ask for anything. Here it stands between the clients and a node. Named as that class, and before it on the class path.
+/// Replaces the class with which Curator's tests inject faults. It has the same name and comes
+/// first on the class path. This version is a proxy between the clients and a node.
+///
+/// The client that creates the first znode below `/mylock` loses its connection before the
+/// response. For the next six seconds, any request other than a ping or a sync closes its
+/// connection.
 public final class ChaosMonkeyCnxnFactory extends NodeCnxnFactory {
 
     public static final String CHAOS_ZNODE = "/mylock";
     public static final String CHAOS_ZNODE_PREFIX = CHAOS_ZNODE + "/";
     public static final long LOCKOUT_DURATION_MS = 6000;
 
-    /// Length, xid and type of a request, and the length of its path.
+    /// The bytes of a request's length, xid and type, and of its path's length.
     private static final int BEFORE_PATH = 3 * Integer.BYTES;
 
     private static final long NEVER = Long.MIN_VALUE;
@@ -85,7 +89,7 @@ public final class ChaosMonkeyCnxnFactory extends NodeCnxnFactory {
         private final Socket client;
         private final Socket node;
 
-        /// Of the request whose answer nobody gets; 0: there is none.
+        /// The xid of the request whose response is dropped, or 0 for none.
         private volatile int droppedXid;
 
         Link(Socket client, Socket node) {
@@ -102,7 +106,7 @@ public final class ChaosMonkeyCnxnFactory extends NodeCnxnFactory {
                     node) {
                 way.go();
             } catch (IOException ended) {
-                // So does the other way.
+                // Closing both sockets stops the other direction too.
             }
         }
 
@@ -145,7 +149,7 @@ public final class ChaosMonkeyCnxnFactory extends NodeCnxnFactory {
                     request.array(), BEFORE_PATH + Integer.BYTES, length, StandardCharsets.UTF_8);
         }
 
-        /// With its length in front.
+        /// Reads one frame, including its length prefix.
         private static ByteBuffer frame(DataInputStream in) throws IOException {
             int length = in.readInt();
             ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + length).putInt(length);
