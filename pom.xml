@@ -28,7 +28,7 @@
     <module>domain/coordination</module>
     <module>domain/gateway</module>
     <module>domain/transactions</module>
-    <module>domain/log</module>
+    <module>domain/topics</module>
     <module>client/protocol</module>
     <module>client/java</module>
     <module>client/transactions</module>
@@ -240,7 +240,7 @@
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-messaging</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-transactions</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-log</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-topics</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-tcp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-coordination</artifactId><version>${project.version}</version></dependency>

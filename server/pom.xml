@@ -40,7 +40,7 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-gateway</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-gateway</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-transactions</artifactId></dependency>
-    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-log</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-topics</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-console</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-cli</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

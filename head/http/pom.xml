@@ -23,7 +23,7 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-messaging</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-gateway</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-transactions</artifactId></dependency>
-    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-log</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-topics</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-coordination</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-console</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-base</artifactId></dependency>

@@ -15,7 +15,7 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-common</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-access</artifactId></dependency>
-    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-log</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-topics</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-base</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-tcp</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

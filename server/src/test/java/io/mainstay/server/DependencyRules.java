@@ -119,15 +119,15 @@ final class DependencyRules {
                         .should()
                         .dependOnClassesThat(in("org.apache.kafka.raft..")));
         rules.put(
-                "only log.batch, log.coordinator, log.compact, log.search and log.stream see Kafka beside it",
+                "only the raft engine and five packages of topics see Kafka",
                 noClasses()
                         .that(
                                 not(in(root + ".kernel.group.."))
-                                        .and(not(in(root + ".log.batch..")))
-                                        .and(not(in(root + ".log.coordinator..")))
-                                        .and(not(in(root + ".log.compact..")))
-                                        .and(not(in(root + ".log.search..")))
-                                        .and(not(in(root + ".log.stream..")))
+                                        .and(not(in(root + ".topics.batch..")))
+                                        .and(not(in(root + ".topics.coordinator..")))
+                                        .and(not(in(root + ".topics.compact..")))
+                                        .and(not(in(root + ".topics.search..")))
+                                        .and(not(in(root + ".topics.stream..")))
                                         .and(not(in(root + ".head.."))))
                         .should()
                         .dependOnClassesThat(kafka));

@@ -81,7 +81,7 @@ public final class RestoreVerifier {
                     messaging.queues(),
                     messaging.ready(),
                     services.get(AccessControl.class).users().size(),
-                    services.get(io.mainstay.log.api.TopicStore.class).topics().all().size(),
+                    services.get(io.mainstay.topics.api.TopicStore.class).topics().all().size(),
                     transactions.stats().open(),
                     transactions.jobs().all().size());
         }

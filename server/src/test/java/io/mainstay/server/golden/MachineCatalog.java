@@ -16,23 +16,23 @@ import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementCommand;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.SlotMap;
-import io.mainstay.log.command.AclCommand;
-import io.mainstay.log.command.ConsumerGroupCommand;
-import io.mainstay.log.command.GroupSettingCommand;
-import io.mainstay.log.command.PartitionCommand;
-import io.mainstay.log.command.PartitionCommandCodec;
-import io.mainstay.log.command.QuotaCommand;
-import io.mainstay.log.command.ShareCommand;
-import io.mainstay.log.command.TopicMetadataCommand;
-import io.mainstay.log.command.TopicMetadataCommandCodec;
-import io.mainstay.log.state.AclsMachine;
-import io.mainstay.log.state.ConsumerGroupsMachine;
-import io.mainstay.log.state.GroupSettingsMachine;
-import io.mainstay.log.state.PartitionsMachine;
-import io.mainstay.log.state.QuotasMachine;
-import io.mainstay.log.state.SharesMachine;
-import io.mainstay.log.state.TopicsMachine;
-import io.mainstay.log.state.ProducerTransactionsMachine;
+import io.mainstay.topics.command.AclCommand;
+import io.mainstay.topics.command.ConsumerGroupCommand;
+import io.mainstay.topics.command.GroupSettingCommand;
+import io.mainstay.topics.command.PartitionCommand;
+import io.mainstay.topics.command.PartitionCommandCodec;
+import io.mainstay.topics.command.QuotaCommand;
+import io.mainstay.topics.command.ShareCommand;
+import io.mainstay.topics.command.TopicMetadataCommand;
+import io.mainstay.topics.command.TopicMetadataCommandCodec;
+import io.mainstay.topics.state.AclsMachine;
+import io.mainstay.topics.state.ConsumerGroupsMachine;
+import io.mainstay.topics.state.GroupSettingsMachine;
+import io.mainstay.topics.state.PartitionsMachine;
+import io.mainstay.topics.state.QuotasMachine;
+import io.mainstay.topics.state.SharesMachine;
+import io.mainstay.topics.state.TopicsMachine;
+import io.mainstay.topics.state.ProducerTransactionsMachine;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.state.QueueMachine;
@@ -157,9 +157,9 @@ final class MachineCatalog {
                             ConsumerGroupCommand::level),
                     GoldenMachine.of(
                             ProducerTransactionsMachine::new,
-                            io.mainstay.log.command.ProducerTransactionCommand.class,
-                            io.mainstay.log.command.ProducerTransactionCommand::encode,
-                            io.mainstay.log.command.ProducerTransactionCommand::level),
+                            io.mainstay.topics.command.ProducerTransactionCommand.class,
+                            io.mainstay.topics.command.ProducerTransactionCommand::encode,
+                            io.mainstay.topics.command.ProducerTransactionCommand::level),
                     GoldenMachine.of(
                             AclsMachine::new,
                             AclCommand.class,

@@ -1,8 +1,8 @@
 package io.mainstay.server.golden;
 
-import io.mainstay.log.command.BatchHeader;
-import io.mainstay.log.command.PartitionCommand;
-import io.mainstay.log.command.PartitionCommandCodec;
+import io.mainstay.topics.command.BatchHeader;
+import io.mainstay.topics.command.PartitionCommand;
+import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 

@@ -1,12 +1,12 @@
 package io.mainstay.head.http;
 
-import io.mainstay.log.api.ConsumerGroupAdmin;
-import io.mainstay.log.api.PartitionOffsets;
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.TopicChange;
-import io.mainstay.log.api.TopicChangeOutcome;
-import io.mainstay.log.api.TopicSetting;
-import io.mainstay.log.api.TopicView;
+import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicView;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.mainstay.head.http;
 
-import io.mainstay.log.api.PartitionOffsets;
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.RecordSearch;
-import io.mainstay.log.api.RecordSearch.RecordPreview;
-import io.mainstay.log.api.TopicView;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.RecordSearch;
+import io.mainstay.topics.api.RecordSearch.RecordPreview;
+import io.mainstay.topics.api.TopicView;
 
 import org.jspecify.annotations.Nullable;
 

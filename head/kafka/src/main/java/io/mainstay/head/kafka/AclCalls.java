@@ -2,8 +2,8 @@ package io.mainstay.head.kafka;
 
 import static java.util.stream.Collectors.joining;
 
-import io.mainstay.log.api.KafkaAcl;
-import io.mainstay.log.api.AclStore;
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.AclStore;
 
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;

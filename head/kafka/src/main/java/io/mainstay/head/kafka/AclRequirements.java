@@ -1,9 +1,9 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.KafkaAcl;
-import io.mainstay.log.api.GroupSetting;
-import io.mainstay.log.api.TopicView;
-import io.mainstay.log.api.TopicsView;
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.GroupSetting;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.api.TopicsView;
 
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;

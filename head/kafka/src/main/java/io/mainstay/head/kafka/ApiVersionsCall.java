@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.ProducerTransactions;
+import io.mainstay.topics.api.ProducerTransactions;
 
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;

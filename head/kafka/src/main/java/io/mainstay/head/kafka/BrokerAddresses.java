@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.TopicStore;
+import io.mainstay.topics.api.TopicStore;
 
 import org.jspecify.annotations.Nullable;
 

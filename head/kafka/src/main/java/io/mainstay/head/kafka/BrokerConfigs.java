@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.ReplicationStatus;
-import io.mainstay.log.api.TopicSetting;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.ReplicationStatus;
+import io.mainstay.topics.api.TopicSetting;
 
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;

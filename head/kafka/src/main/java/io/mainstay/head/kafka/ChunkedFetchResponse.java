@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.StoredRecords.Piece;
+import io.mainstay.topics.api.StoredRecords.Piece;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,11 +1,11 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.GroupSetting;
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.TopicChange;
-import io.mainstay.log.api.TopicChangeOutcome;
-import io.mainstay.log.api.TopicSetting;
-import io.mainstay.log.api.TopicView;
+import io.mainstay.topics.api.GroupSetting;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;

@@ -1,17 +1,17 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.head.kafka.FetchSession.CachedPartition;
-import io.mainstay.log.api.PartitionOffsets;
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.ReadOutcome;
-import io.mainstay.log.api.ReadOutcome.AbortedTransaction;
-import io.mainstay.log.api.ReadOutcome.Corrupt;
-import io.mainstay.log.api.ReadOutcome.Found;
-import io.mainstay.log.api.ReadOutcome.NoPartition;
-import io.mainstay.log.api.ReadOutcome.NotLeader;
-import io.mainstay.log.api.ReadOutcome.OutOfRange;
-import io.mainstay.log.api.StoredRecords;
-import io.mainstay.log.api.TopicView;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.ReadOutcome;
+import io.mainstay.topics.api.ReadOutcome.AbortedTransaction;
+import io.mainstay.topics.api.ReadOutcome.Corrupt;
+import io.mainstay.topics.api.ReadOutcome.Found;
+import io.mainstay.topics.api.ReadOutcome.NoPartition;
+import io.mainstay.topics.api.ReadOutcome.NotLeader;
+import io.mainstay.topics.api.ReadOutcome.OutOfRange;
+import io.mainstay.topics.api.StoredRecords;
+import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;

@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.ProducerTransactions;
-import io.mainstay.log.coordinator.ConsumerGroupCoordinator;
+import io.mainstay.topics.api.ProducerTransactions;
+import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;

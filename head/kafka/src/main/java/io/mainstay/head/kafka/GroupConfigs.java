@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.GroupSetting;
-import io.mainstay.log.api.GroupSettingStore;
+import io.mainstay.topics.api.GroupSetting;
+import io.mainstay.topics.api.GroupSettingStore;
 
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;

@@ -2,10 +2,10 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.ClientPrincipal;
-import io.mainstay.log.api.KafkaAcl;
-import io.mainstay.log.api.AclStore;
-import io.mainstay.log.api.AclSet;
-import io.mainstay.log.api.TopicStore;
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.AclSet;
+import io.mainstay.topics.api.TopicStore;
 
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;

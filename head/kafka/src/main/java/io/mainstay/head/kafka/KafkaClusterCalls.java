@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.ReplicationStatus;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.platform.Clock;
 
 import org.apache.kafka.common.internals.Topic;

@@ -2,15 +2,15 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.ClientPrincipal;
-import io.mainstay.log.api.AclStore;
-import io.mainstay.log.api.GroupSettingStore;
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.PartitionProducers;
-import io.mainstay.log.api.ProducerTransactions;
-import io.mainstay.log.api.QuotaStore;
-import io.mainstay.log.api.ShareGroupDelivery;
-import io.mainstay.log.coordinator.ConsumerGroupCoordinator;
-import io.mainstay.log.coordinator.TransactionCoordinator;
+import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.GroupSettingStore;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.PartitionProducers;
+import io.mainstay.topics.api.ProducerTransactions;
+import io.mainstay.topics.api.QuotaStore;
+import io.mainstay.topics.api.ShareGroupDelivery;
+import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
+import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.platform.Platform;
 
 import org.apache.kafka.common.errors.ApiException;

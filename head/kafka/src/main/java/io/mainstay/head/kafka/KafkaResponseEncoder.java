@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.StoredRecords;
-import io.mainstay.log.api.StoredRecords.Piece;
+import io.mainstay.topics.api.StoredRecords;
+import io.mainstay.topics.api.StoredRecords.Piece;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 

@@ -1,13 +1,13 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.ProducerTransactions;
-import io.mainstay.log.api.ProducerTransactions.Done;
-import io.mainstay.log.api.ProducerTransactions.Outcome;
-import io.mainstay.log.api.ProducerTransactions.Producer;
-import io.mainstay.log.api.ProducerTransactions.Reason;
-import io.mainstay.log.api.ProducerTransactions.Rejected;
-import io.mainstay.log.api.TopicView;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.ProducerTransactions;
+import io.mainstay.topics.api.ProducerTransactions.Done;
+import io.mainstay.topics.api.ProducerTransactions.Outcome;
+import io.mainstay.topics.api.ProducerTransactions.Producer;
+import io.mainstay.topics.api.ProducerTransactions.Reason;
+import io.mainstay.topics.api.ProducerTransactions.Rejected;
+import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;

@@ -1,9 +1,9 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.PartitionOffsets;
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.TopicStore.TimedOffset;
-import io.mainstay.log.api.TopicView;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicStore.TimedOffset;
+import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;

@@ -1,10 +1,10 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.KafkaAcl;
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.ReplicationStatus;
-import io.mainstay.log.api.TopicChange;
-import io.mainstay.log.api.TopicView;
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.ReplicationStatus;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;

@@ -1,11 +1,11 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.AppendOutcome;
-import io.mainstay.log.api.PartitionOffsets;
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.TopicStore.EpochEnd;
-import io.mainstay.log.api.TopicSetting;
-import io.mainstay.log.api.TopicView;
+import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicStore.EpochEnd;
+import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;

@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.PartitionOffsets;
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.TopicView;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicView;
 import io.mainstay.platform.Disk;
 
 import org.apache.kafka.common.ElectionType;

@@ -1,16 +1,16 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.AppendOutcome;
-import io.mainstay.log.api.AppendOutcome.Duplicate;
-import io.mainstay.log.api.AppendOutcome.Rejected;
-import io.mainstay.log.api.AppendOutcome.Stored;
-import io.mainstay.log.api.AppendOutcome.Unknown;
-import io.mainstay.log.api.PartitionOffsets;
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.TopicSetting;
-import io.mainstay.log.api.TopicView;
-import io.mainstay.log.api.TransactionalWrite;
-import io.mainstay.log.batch.BatchEnvelope;
+import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendOutcome.Duplicate;
+import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.topics.api.AppendOutcome.Stored;
+import io.mainstay.topics.api.AppendOutcome.Unknown;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.api.TransactionalWrite;
+import io.mainstay.topics.batch.BatchEnvelope;
 
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;

@@ -1,11 +1,11 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.PartitionProducers;
-import io.mainstay.log.api.PartitionProducers.AbortResult;
-import io.mainstay.log.api.PartitionProducers.ActiveProducer;
-import io.mainstay.log.api.ProducerTransactions.Producer;
-import io.mainstay.log.api.TopicView;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.PartitionProducers;
+import io.mainstay.topics.api.PartitionProducers.AbortResult;
+import io.mainstay.topics.api.PartitionProducers.ActiveProducer;
+import io.mainstay.topics.api.ProducerTransactions.Producer;
+import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;

@@ -1,9 +1,9 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.QuotaKind;
-import io.mainstay.log.api.QuotaEntity;
-import io.mainstay.log.api.QuotaStore;
-import io.mainstay.log.api.QuotaStore.Change;
+import io.mainstay.topics.api.QuotaKind;
+import io.mainstay.topics.api.QuotaEntity;
+import io.mainstay.topics.api.QuotaStore;
+import io.mainstay.topics.api.QuotaStore.Change;
 
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;

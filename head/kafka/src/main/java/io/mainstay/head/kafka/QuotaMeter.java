@@ -1,10 +1,10 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.QuotaKind;
-import io.mainstay.log.api.QuotaEntity;
-import io.mainstay.log.api.QuotaStore;
-import io.mainstay.log.api.QuotaSet;
-import io.mainstay.log.api.QuotaSet.EffectiveQuota;
+import io.mainstay.topics.api.QuotaKind;
+import io.mainstay.topics.api.QuotaEntity;
+import io.mainstay.topics.api.QuotaStore;
+import io.mainstay.topics.api.QuotaSet;
+import io.mainstay.topics.api.QuotaSet.EffectiveQuota;
 import io.mainstay.platform.Clock;
 
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.QuotaKind;
-import io.mainstay.log.api.QuotaSet;
-import io.mainstay.log.api.QuotaSet.EffectiveQuota;
+import io.mainstay.topics.api.QuotaKind;
+import io.mainstay.topics.api.QuotaSet;
+import io.mainstay.topics.api.QuotaSet.EffectiveQuota;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.apache.kafka.common.message.FetchRequestData;

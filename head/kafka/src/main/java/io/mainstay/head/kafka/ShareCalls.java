@@ -1,11 +1,11 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.ShareGroupDelivery;
-import io.mainstay.log.api.ShareGroupDelivery.AckResult;
-import io.mainstay.log.api.ShareGroupDelivery.AckType;
-import io.mainstay.log.api.ShareGroupDelivery.AckBatch;
-import io.mainstay.log.api.TopicView;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.ShareGroupDelivery;
+import io.mainstay.topics.api.ShareGroupDelivery.AckResult;
+import io.mainstay.topics.api.ShareGroupDelivery.AckType;
+import io.mainstay.topics.api.ShareGroupDelivery.AckBatch;
+import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;

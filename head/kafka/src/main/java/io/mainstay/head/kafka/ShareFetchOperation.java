@@ -1,12 +1,12 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.KafkaAcl;
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.ReadOutcome;
-import io.mainstay.log.api.ReadOutcome.Found;
-import io.mainstay.log.api.ShareGroupDelivery.AcquiredRange;
-import io.mainstay.log.api.ShareGroupDelivery.AckBatch;
-import io.mainstay.log.api.TopicView;
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.ReadOutcome;
+import io.mainstay.topics.api.ReadOutcome.Found;
+import io.mainstay.topics.api.ShareGroupDelivery.AcquiredRange;
+import io.mainstay.topics.api.ShareGroupDelivery.AckBatch;
+import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;

@@ -1,9 +1,9 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.TopicView;
-import io.mainstay.log.coordinator.ConsumerGroupCoordinator;
-import io.mainstay.log.coordinator.TransactionCoordinator;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
+import io.mainstay.topics.coordinator.TransactionCoordinator;
 
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;

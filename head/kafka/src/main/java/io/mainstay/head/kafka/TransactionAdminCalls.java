@@ -3,12 +3,12 @@ package io.mainstay.head.kafka;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 
-import io.mainstay.log.api.TopicStore;
-import io.mainstay.log.api.ProducerTransactions;
-import io.mainstay.log.api.ProducerTransactions.TransactionDescription;
-import io.mainstay.log.api.ProducerTransactions.State;
-import io.mainstay.log.api.TopicView;
-import io.mainstay.log.coordinator.ConsumerGroupCoordinator;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.ProducerTransactions;
+import io.mainstay.topics.api.ProducerTransactions.TransactionDescription;
+import io.mainstay.topics.api.ProducerTransactions.State;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.platform.Clock;
 
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;

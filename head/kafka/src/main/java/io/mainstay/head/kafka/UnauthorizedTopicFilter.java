@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.log.api.KafkaAcl;
+import io.mainstay.topics.api.KafkaAcl;
 
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;

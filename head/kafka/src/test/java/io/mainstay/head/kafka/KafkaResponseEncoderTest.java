@@ -2,7 +2,7 @@ package io.mainstay.head.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.log.api.StoredRecords;
+import io.mainstay.topics.api.StoredRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;

@@ -1,9 +1,0 @@
-/// Reads the records inside a batch: validates what producers send, and recompresses it where a
-/// topic requires that.
-///
-/// Records are streamed and never held in memory, so the memory needed does not depend on how far
-/// a batch expands. Start with [io.mainstay.log.batch.BatchValidator].
-@NullMarked
-package io.mainstay.log.batch;
-
-import org.jspecify.annotations.NullMarked;

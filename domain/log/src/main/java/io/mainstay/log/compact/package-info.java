@@ -1,6 +1,0 @@
-/// Log compaction: removes the records that a newer record with the same key supersedes. Parses
-/// batches with Kafka's client classes. Start with [CompactionPass].
-@NullMarked
-package io.mainstay.log.compact;
-
-import org.jspecify.annotations.NullMarked;

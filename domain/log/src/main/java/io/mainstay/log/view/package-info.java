@@ -1,6 +1,0 @@
-/// Immutable views of partitions and transactions, published for readers on any thread. Start with
-/// [PartitionView].
-@NullMarked
-package io.mainstay.log.view;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.mainstay.log.compact;
-
-import org.jspecify.annotations.NullMarked;

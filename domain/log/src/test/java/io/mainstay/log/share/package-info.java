@@ -1,4 +1,0 @@
-@NullMarked
-package io.mainstay.log.share;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.mainstay.log.stream;
-
-import org.jspecify.annotations.NullMarked;

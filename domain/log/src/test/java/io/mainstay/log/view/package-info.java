@@ -1,4 +1,0 @@
-@NullMarked
-package io.mainstay.log.view;
-
-import org.jspecify.annotations.NullMarked;

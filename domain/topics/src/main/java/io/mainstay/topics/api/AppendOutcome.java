@@ -1,0 +1,70 @@
+package io.mainstay.topics.api;
+
+import java.util.List;
+
+/// The outcome of appending a record batch.
+public sealed interface AppendOutcome {
+
+    /// The batch is durable on a majority of replicas and visible to consumers.
+    ///
+    /// @param baseOffset the offset of its first record
+    /// @param startOffset the partition's log start offset
+    record Stored(long baseOffset, long startOffset) implements AppendOutcome {}
+
+    /// The batch is a retry of one that is already stored. It is not stored again.
+    ///
+    /// @param baseOffset the offset that the original batch got
+    record Duplicate(long baseOffset, long startOffset) implements AppendOutcome {}
+
+    /// The batch was not stored.
+    ///
+    /// @param message a human-readable reason
+    /// @param records the invalid records, if individual records caused the rejection
+    record Rejected(Reason reason, String message, List<RecordError> records)
+            implements AppendOutcome {
+
+        public Rejected(Reason reason, String message) {
+            this(reason, message, List.of());
+        }
+    }
+
+    /// @param index the record's index in its batch
+    record RecordError(int index, String message) {}
+
+    /// The batch may or may not have been stored.
+    record Unknown(String message) implements AppendOutcome {}
+
+    enum Reason {
+        /// The partition does not exist, or does not exist yet.
+        NO_PARTITION,
+        /// This node does not lead the partition.
+        NOT_LEADER,
+        /// The batch's length, magic byte or checksum is invalid, for example after corruption in
+        /// transit.
+        CORRUPT,
+        /// The batch or one of its records violates a rule of the protocol or of the topic.
+        INVALID,
+        /// The timestamp of a record is outside the topic's bounds.
+        INVALID_TIMESTAMP,
+        /// The batch exceeds the size limit.
+        TOO_LARGE,
+        /// Earlier batches of the same producer are missing.
+        SEQUENCE_GAP,
+        /// The partition does not know the producer, and this is not the producer's first batch.
+        /// The producer retries, starting with its oldest unacknowledged batch.
+        NOT_FIRST_BATCH,
+        /// The transactional id is unknown, or belongs to another producer id.
+        UNKNOWN_PRODUCER,
+        /// The batch is not transactional, but its producer has an open transaction in the
+        /// partition.
+        OUTSIDE_TRANSACTION,
+        /// The producer's previous transaction is still being completed; the producer retries.
+        CONCURRENT_TRANSACTION,
+        /// A newer instance of the producer has fenced this one.
+        PRODUCER_FENCED,
+        /// The producer has no open transaction, or has not added this partition to it.
+        NO_TRANSACTION,
+        /// Too many writes are pending, or the disk is full. A later retry may succeed.
+        BUSY
+    }
+}

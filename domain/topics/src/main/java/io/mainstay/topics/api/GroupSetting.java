@@ -1,0 +1,155 @@
+package io.mainstay.topics.api;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/// The settings of an individual consumer group or share group. The keys are Kafka's.
+public enum GroupSetting {
+    SHARE_RESET(
+            "share.auto.offset.reset",
+            "latest",
+            List.of("latest", "earliest"),
+            "Initial offset of a share group in a partition."),
+    SHARE_ISOLATION(
+            "share.isolation.level",
+            "read_uncommitted",
+            List.of("read_uncommitted", "read_committed"),
+            "Whether a share group receives records of open and aborted transactions."),
+    SHARE_LOCK_MS(
+            "share.record.lock.duration.ms",
+            "30000",
+            15_000,
+            60_000,
+            "Time for which a member holds an acquired record before it is redelivered."),
+    SHARE_DELIVERY_LIMIT(
+            "share.delivery.count.limit", "5", 2, 10, "Maximum number of delivery attempts per record."),
+    SHARE_SESSION_MS(
+            "share.session.timeout.ms",
+            "45000",
+            45_000,
+            60_000,
+            "Time without a heartbeat after which a share group member is removed."),
+    SHARE_HEARTBEAT_MS(
+            "share.heartbeat.interval.ms",
+            "5000",
+            5_000,
+            15_000,
+            "Heartbeat interval of share group members."),
+    CONSUMER_SESSION_MS(
+            "consumer.session.timeout.ms",
+            "45000",
+            45_000,
+            60_000,
+            "Time without a heartbeat after which a consumer group member is removed, with group.protocol=consumer."),
+    CONSUMER_HEARTBEAT_MS(
+            "consumer.heartbeat.interval.ms",
+            "5000",
+            5_000,
+            15_000,
+            "Heartbeat interval of consumer group members, with group.protocol=consumer."),
+    DEAD_LETTER_TOPIC(
+            "errors.deadletterqueue.topic.name",
+            "",
+            "Dead letter topic for records that a share group rejects or that reach the delivery limit; empty: such records are skipped."),
+    DEAD_LETTER_COPY_RECORD(
+            "errors.deadletterqueue.copy.record.enable",
+            "false",
+            List.of("false", "true"),
+            "Whether a dead letter includes the original record, and not only its topic, partition and offset.");
+
+    /// Matches the name of a topic that clients may write to.
+    private static final Pattern TOPIC_NAME = Pattern.compile("(?!__)[a-zA-Z0-9._-]{0,249}");
+
+    private final String key;
+    private final String defaultValue;
+    private final List<String> choices;
+    private final int min;
+    private final int max;
+    private final String description;
+
+    /// Defines a setting whose value is a topic name or empty.
+    GroupSetting(String key, String defaultValue, String description) {
+        this(key, defaultValue, List.of(), 0, 0, description);
+    }
+
+    GroupSetting(String key, String defaultValue, List<String> choices, String description) {
+        this(key, defaultValue, choices, 0, 0, description);
+    }
+
+    GroupSetting(String key, String defaultValue, int min, int max, String description) {
+        this(key, defaultValue, List.of(), min, max, description);
+    }
+
+    GroupSetting(
+            String key, String defaultValue, List<String> choices, int min, int max, String description) {
+        this.key = key;
+        this.defaultValue = defaultValue;
+        this.choices = choices;
+        this.min = min;
+        this.max = max;
+        this.description = description;
+    }
+
+    public String key() {
+        return key;
+    }
+
+    public String defaultValue() {
+        return defaultValue;
+    }
+
+    public String description() {
+        return description;
+    }
+
+    public boolean isNumber() {
+        return max > 0;
+    }
+
+    public static @Nullable GroupSetting of(String key) {
+        for (GroupSetting setting : values()) {
+            if (setting.key.equals(key)) {
+                return setting;
+            }
+        }
+        return null;
+    }
+
+    /// Validates changes to settings. Returns an error message, or `null` if they are valid.
+    public static @Nullable String validate(Map<String, @Nullable String> changes) {
+        for (Map.Entry<String, @Nullable String> change : changes.entrySet()) {
+            GroupSetting setting = of(change.getKey());
+            String value = change.getValue();
+            String error =
+                    setting == null
+                            ? "Unknown or unsupported group setting '%s'".formatted(change.getKey())
+                            : value == null ? null : setting.validate(value);
+            if (error != null) {
+                return error;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String validate(String value) {
+        if (!isNumber() && choices.isEmpty()) {
+            return TOPIC_NAME.matcher(value).matches()
+                    ? null
+                    : "Invalid %s: '%s' (allowed: a topic name that does not start with '__')"
+                            .formatted(key, value);
+        }
+        if (!isNumber()) {
+            return choices.contains(value)
+                    ? null
+                    : "Invalid %s: '%s' (allowed: %s)".formatted(key, value, String.join(", ", choices));
+        }
+        boolean isInteger = value.matches("\\d{1,9}");
+        int number = isInteger ? Integer.parseInt(value) : 0;
+        return isInteger && number >= min && number <= max
+                ? null
+                : "Invalid %s: '%s' (allowed: %d to %d)".formatted(key, value, min, max);
+    }
+}

@@ -1,0 +1,30 @@
+package io.mainstay.topics.api;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// Stores the non-default settings of consumer groups and share groups. Thread-safe.
+public interface GroupSettingStore {
+
+    /// The maximum number of groups with non-default settings.
+    int MAX_GROUPS = 10_000;
+
+    /// Returns a group's non-default settings, by [GroupSetting] key.
+    Map<String, String> overrides(String group);
+
+    /// @param changes a `null` value restores the default
+    /// @return an empty string once this node has applied the change, otherwise an error message
+    CompletableFuture<String> change(String group, Map<String, @Nullable String> changes);
+
+    /// Returns the effective value: the group's override, or the default.
+    default String value(String group, GroupSetting setting) {
+        return overrides(group).getOrDefault(setting.key(), setting.defaultValue());
+    }
+
+    /// Returns the effective value of a numeric setting.
+    default int number(String group, GroupSetting setting) {
+        return Integer.parseInt(value(group, setting));
+    }
+}

@@ -1,0 +1,23 @@
+package io.mainstay.topics.api;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Stores the cluster's client quotas. Thread-safe.
+public interface QuotaStore {
+
+    /// The maximum number of entities (users, client ids and pairs) with quotas.
+    int MAX_ENTITIES = 10_000;
+
+    QuotaSet current();
+
+    /// Applies the changes atomically.
+    ///
+    /// @return an empty string once this node has applied them, otherwise an error message
+    CompletableFuture<String> change(List<Change> changes);
+
+    /// @param value greater than 0; `null` removes the quota
+    record Change(QuotaEntity entity, QuotaKind kind, @Nullable Double value) {}
+}

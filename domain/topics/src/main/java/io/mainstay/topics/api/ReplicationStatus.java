@@ -1,0 +1,44 @@
+package io.mainstay.topics.api;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.SortedSet;
+
+/// Reports which nodes host each partition and how far they have replicated it. Thread-safe;
+/// nothing blocks.
+public interface ReplicationStatus {
+
+    /// A replica that has not caught up with its leader for this long is out of sync.
+    long MAX_LAG_MS = 10_000;
+
+    /// Ids of all nodes of the cluster, reachable or not.
+    SortedSet<Integer> nodes();
+
+    /// Whether a node is this one or connected to it.
+    boolean isReachable(int node);
+
+    /// Returns the ids of the nodes that host a partition, whether or not it has a leader.
+    List<Integer> replicas(TopicView topic, int partition);
+
+    /// The replicas that are reachable and have caught up with the leader within [#MAX_LAG_MS],
+    /// including the leader. Other nodes learn of a lagging replica about a second after the
+    /// leader.
+    List<Integer> inSyncReplicas(TopicView topic, int partition);
+
+    /// The state of the raft group that holds the cluster's metadata; `null` while it has no leader
+    /// or the leader has not reported.
+    @Nullable Quorum metadataQuorum();
+
+    /// A raft group as its leader sees it.
+    ///
+    /// @param replicas all replicas, including the leader
+    record Quorum(int leader, int epoch, long highWatermark, List<Replica> replicas) {}
+
+    /// A replica of a raft group.
+    ///
+    /// @param endOffset -1 if unknown
+    /// @param sinceFetchMs time since its last fetch; -1 if it has not fetched from this leader
+    /// @param lagMs time since it last had all of the leader's log
+    record Replica(int node, boolean voter, long endOffset, long sinceFetchMs, long lagMs) {}
+}

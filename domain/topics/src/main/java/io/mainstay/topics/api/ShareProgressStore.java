@@ -1,0 +1,22 @@
+package io.mainstay.topics.api;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.CompletableFuture;
+
+/// Stores the progress of share groups, for their coordinator. Covers every partition with a
+/// replica on this node, whichever node leads it. Thread-safe.
+public interface ShareProgressStore {
+
+    /// Initializes a group's start offset in a partition, or resets it if the epoch is new.
+    ///
+    /// @param start [ShareProgress#UNKNOWN] to choose the offset at the group's first fetch
+    /// @return whether the state is durable
+    CompletableFuture<Boolean> initialize(ShareGroupPartition key, int epoch, long start);
+
+    /// @return whether the deletion is durable
+    CompletableFuture<Boolean> delete(ShareGroupPartition key);
+
+    /// Returns `null` if the group does not consume that partition.
+    @Nullable ShareProgress progress(ShareGroupPartition key);
+}

@@ -1,0 +1,147 @@
+package io.mainstay.topics.api;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// Manages topics and appends and reads their records, for protocol heads and other domains.
+/// Thread-safe; nothing blocks.
+public interface TopicStore {
+
+    /// The maximum bytes of normal-sized requests that a caller may have in flight in [#append].
+    long MAX_APPEND_BYTES_IN_FLIGHT = Math.max(8 << 20, Runtime.getRuntime().maxMemory() / 32);
+
+    /// The capacity of each queue behind [#append]; a full queue rejects. It is twice
+    /// [#MAX_APPEND_BYTES_IN_FLIGHT], plus the eighth of the heap that large requests may bring in
+    /// small batches.
+    long MAX_QUEUED_BYTES = 2 * MAX_APPEND_BYTES_IN_FLIGHT + Runtime.getRuntime().maxMemory() / 8;
+
+    TopicsView topics();
+
+    /// Returns this node's id. Ids start at 1.
+    int nodeId();
+
+    /// Returns a partition's leader and replicas as known to this node; `null` if it has no leader
+    /// or this node has no replica.
+    @Nullable Leadership leadership(TopicView topic, int partition);
+
+    /// Returns the replica assignment and in-sync replicas of partitions.
+    ReplicationStatus replication();
+
+    /// Returns the client endpoints of the other reachable nodes, as `host:port` by node id.
+    ///
+    /// @param head the id of the listener, for example `kafka`
+    SortedMap<Integer, String> remoteEndpoints(String head);
+
+    /// Creates, alters or deletes a topic. Completes when this node has applied the change.
+    CompletableFuture<TopicChangeOutcome> change(TopicChange change);
+
+    /// Returns the outcome that a change would have, without applying it.
+    CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change);
+
+    /// Returns a partition's offsets; `null` if it does not exist or this node is not its leader.
+    @Nullable PartitionOffsets leaderOffsets(TopicView topic, int partition);
+
+    /// Like [#leaderOffsets], but also works on a follower. Uses the local replica, which may lag
+    /// briefly.
+    @Nullable PartitionOffsets localOffsets(TopicView topic, int partition);
+
+    /// Validates and appends one record batch in Kafka's producer format. One caller's batches for
+    /// a partition get their offsets in call order.
+    ///
+    /// @param batch copied before this returns
+    /// @param transaction `null` if the request has no transactional id
+    /// @param minInSync whether the topic's `min.insync.replicas` applies, as with `acks=all`
+    /// @param done called once, on this or another thread
+    void append(
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            @Nullable TransactionalWrite transaction,
+            boolean minInSync,
+            Consumer<AppendOutcome> done);
+
+    /// Like [#append] with `minInSync`, but a follower forwards the batch to the leader. This node
+    /// must have a replica. Only for batches of non-idempotent producers.
+    void appendOrForward(
+            TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done);
+
+    /// Reads records by offset, on the leader.
+    ///
+    /// @param done called once; on the calling thread if the requested records are in memory
+    void read(ReadRequest read, Consumer<ReadOutcome> done);
+
+    /// Like [#read], but from the local replica, which may lag; see [#localOffsets].
+    void readLocal(ReadRequest read, Consumer<ReadOutcome> done);
+
+    /// Finds the first record with that timestamp or a later one, in the local replica; see
+    /// [#localOffsets]. Fails if records cannot be read, or after 30 s.
+    ///
+    /// @param timeMs Unix time in milliseconds
+    CompletableFuture<Optional<TimedOffset>> offsetForTime(
+            TopicView topic, int partition, long timeMs);
+
+    /// Like [#offsetForTime], but finds the first record with the highest timestamp.
+    CompletableFuture<Optional<TimedOffset>> offsetOfMaxTimestamp(TopicView topic, int partition);
+
+    /// Returns the max timestamp of the batch that was just appended at an offset; -1 if it was
+    /// already deleted.
+    long batchTimestamp(TopicView topic, int partition, long offset);
+
+    /// Browses a partition's records, for the admin API.
+    CompletableFuture<RecordSearch.Result> search(RecordSearch search);
+
+    /// Deletes the records before an offset.
+    ///
+    /// @param before -1 deletes all records
+    void truncate(TopicView topic, int partition, long before, Consumer<AppendOutcome> done);
+
+    /// Finds the end offset of a leader epoch, like Kafka's `OffsetForLeaderEpoch`. The current
+    /// epoch ends at the log end offset, whether or not it has records. Returns `null` in the same
+    /// cases as [#leaderOffsets].
+    @Nullable EpochEnd endOfEpoch(TopicView topic, int partition, int epoch);
+
+    /// Returns the leader epoch of the record at an offset, or the current epoch at and after the
+    /// log end offset; -1 if this node is not the leader.
+    int epochAt(TopicView topic, int partition, long offset);
+
+    /// Calls `onChange` whenever one of the partitions changes, until the returned handle is
+    /// closed. The callback must not block.
+    AutoCloseable watch(Collection<Long> partitions, Runnable onChange);
+
+    /// @param node the leader's id
+    /// @param epoch increases with each new leader
+    /// @param replicas the ids of the nodes that host the partition
+    record Leadership(int node, int epoch, List<Integer> replicas) {}
+
+    /// @param committedOnly whether to stop at the last stable offset (`read_committed`)
+    /// @param maxBytes a soft limit: the first batch is returned whatever its size
+    /// @param forClient whether the records go to a Kafka client. They may then be read lazily,
+    ///     when their [pieces][StoredRecords#pieces] are copied, and end with a partial batch if
+    ///     that read fails
+    record ReadRequest(
+            TopicView topic,
+            int partition,
+            long offset,
+            int maxBytes,
+            boolean committedOnly,
+            boolean forClient) {
+
+        public ReadRequest(
+                TopicView topic, int partition, long offset, int maxBytes, boolean committedOnly) {
+            this(topic, partition, offset, maxBytes, committedOnly, false);
+        }
+    }
+
+    /// A record that was found by its timestamp.
+    record TimedOffset(long offset, long timestampMs, int leaderEpoch) {}
+
+    /// @param epoch -1 if there is no such epoch
+    record EpochEnd(int epoch, long endOffset) {}
+}

@@ -1,0 +1,25 @@
+package io.mainstay.topics.batch;
+
+import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.topics.command.BatchHeader;
+import io.mainstay.topics.rules.BatchRules;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+
+/// The properties of a producer's batch that a protocol head checks against its request.
+///
+/// @param malformed the rejection if the bytes are not exactly one batch; the other fields are then
+///     false
+public record BatchEnvelope(@Nullable Rejected malformed, boolean transactional, boolean zstd) {
+
+    /// @param batch from its position to its limit; any bytes
+    public static BatchEnvelope of(ByteBuffer batch) {
+        Rejected malformed = BatchRules.validateFraming(batch);
+        return new BatchEnvelope(
+                malformed,
+                malformed == null && BatchHeader.read(batch).isTransactional(),
+                malformed == null && BatchHeader.codec(batch) == BatchHeader.ZSTD);
+    }
+}

@@ -1,0 +1,75 @@
+package io.mainstay.topics.command;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.NumberedEnum;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Stores the key-value records that the group coordinator writes to one partition of
+/// `__consumer_offsets`. The latest value of each key is kept.
+///
+/// @param partition the index in `__consumer_offsets`, not the id of a topic partition
+/// @param base the number of the first record. The command is rejected unless this is the table's
+///     next number, because an earlier record would be missing
+/// @param producerId the producer whose transaction the records belong to, or whose transaction
+///     ends; -1 for none
+/// @param end commits or aborts the producer's transaction; such a command has no records
+/// @param deletesPending whether a tombstone also deletes the key from open transactions, as it
+///     does in the coordinator. Derived from the command's format level; it is not encoded.
+public record ConsumerGroupCommand(
+        int partition,
+        long base,
+        long producerId,
+        short producerEpoch,
+        TransactionEnd end,
+        List<Entry> entries,
+        boolean deletesPending) {
+
+    /// The format level that introduced this command.
+    public static final int LEVEL = 2;
+
+    /// @param value `null` for a tombstone
+    public record Entry(byte[] key, byte @Nullable [] value) {}
+
+    /// The format level that a node needs to apply this command.
+    public int level() {
+        return deletesPending ? FormatLevel.V0_3 : LEVEL;
+    }
+
+    public ByteBuffer encode() {
+        FieldWriter out = new FieldWriter(512);
+        out.number(partition).number(base).number(producerId).number(producerEpoch);
+        out.number(end.number()).number(entries.size());
+        entries.forEach(entry -> out.bytes(entry.key).bytesOrNull(entry.value));
+        return out.finish();
+    }
+
+    public static ConsumerGroupCommand decode(int version, ByteBuffer bytes) {
+        FormatLevel.requireSupported(version);
+        FieldReader in = new FieldReader(bytes);
+        int partition = (int) in.number();
+        long base = in.number();
+        long producerId = in.number();
+        short producerEpoch = (short) in.number();
+        TransactionEnd end = NumberedEnum.of(TransactionEnd.class, in.number());
+        List<Entry> entries = new ArrayList<>();
+        for (int left = in.count(2); left > 0; left--) {
+            entries.add(new Entry(in.bytes(), in.bytesOrNull()));
+        }
+        return new ConsumerGroupCommand(
+                partition,
+                base,
+                producerId,
+                producerEpoch,
+                end,
+                entries,
+                version >= FormatLevel.V0_3);
+    }
+}

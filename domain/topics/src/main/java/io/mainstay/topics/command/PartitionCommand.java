@@ -1,0 +1,97 @@
+package io.mainstay.topics.command;
+
+import io.mainstay.common.NumberedEnum;
+
+/// A command for [PartitionsMachine]. It identifies a partition by the id that `meta` assigned,
+/// which is never reused.
+public sealed interface PartitionCommand {
+
+    /// Appends a record batch, which gets the next offsets.
+    ///
+    /// @param leaderEpoch the term of the leader that accepted the batch
+    /// @param end the type of the transaction marker, or `NONE` for a data batch
+    /// @param address the batch's address in the raft group's payload store
+    /// @param bytes the size of the whole batch
+    record Append(
+            long partition,
+            int leaderEpoch,
+            TransactionEnd end,
+            long address,
+            int bytes,
+            BatchHeader header)
+            implements PartitionCommand {}
+
+    /// An [Append] of a producer's batch or of a marker, with the checks of format level 5.
+    ///
+    /// @param transaction the number of the batch's transaction, or 0. Once a partition has stored
+    ///     a transaction's marker, it rejects further records and drops further markers of that
+    ///     transaction.
+    record CheckedAppend(Append append, long transaction, SequenceCheck check)
+            implements PartitionCommand {}
+
+    /// The check to apply to a batch's sequence number.
+    enum SequenceCheck implements NumberedEnum {
+        /// The sequence number must be the next one, and 0 for a producer that the partition does
+        /// not know.
+        STRICT(0),
+        /// The sequence number must be the next one, but an unknown producer may start anywhere.
+        ANY_START(1),
+        /// No check, because the group coordinator's batches have no sequence numbers.
+        NONE(2);
+
+        private final int number;
+
+        SequenceCheck(int number) {
+            this.number = number;
+        }
+
+        @Override
+        public int number() {
+            return number;
+        }
+    }
+
+    /// Creates the partition. Does nothing if it already exists.
+    record Open(long partition) implements PartitionCommand {}
+
+    /// Deletes the partition and all its records.
+    record Delete(long partition) implements PartitionCommand {}
+
+    /// Deletes the records before an offset.
+    record Truncate(long partition, long from) implements PartitionCommand {}
+
+    /// Stores a batch that a compaction pass has rewritten. Its records keep their offsets.
+    /// Consumers see it once the pass finishes.
+    ///
+    /// @param pass a higher number starts a new pass and discards the output of an unfinished one
+    record Rewrite(
+            long partition, int pass, long baseOffset, long address, int bytes, BatchHeader header)
+            implements PartitionCommand {}
+
+    /// Finishes a compaction pass: its output replaces all records from `start` to `end`.
+    ///
+    /// @param start the log start offset that the pass saw; the command is ignored if the partition
+    ///     was truncated since
+    /// @param batches the number of batches that the pass wrote; the command is ignored if one is
+    ///     missing
+    record FinishCompaction(long partition, int pass, long start, long end, int batches)
+            implements PartitionCommand {}
+
+    /// The type of a transaction marker; `NONE` for a data batch.
+    enum TransactionEnd implements NumberedEnum {
+        NONE(0),
+        COMMIT(1),
+        ABORT(2);
+
+        private final int number;
+
+        TransactionEnd(int number) {
+            this.number = number;
+        }
+
+        @Override
+        public int number() {
+            return number;
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package io.mainstay.topics.command;
+
+import io.mainstay.common.Check;
+import io.mainstay.common.NumberedEnum;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.topics.command.PartitionCommand.Append;
+import io.mainstay.topics.command.PartitionCommand.CheckedAppend;
+import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
+import io.mainstay.topics.command.PartitionCommand.Delete;
+import io.mainstay.topics.command.PartitionCommand.Open;
+import io.mainstay.topics.command.PartitionCommand.Rewrite;
+import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
+import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
+import io.mainstay.topics.command.PartitionCommand.Truncate;
+
+import java.nio.ByteBuffer;
+
+/// Encodes and decodes a [PartitionCommand].
+///
+/// ```
+/// kind (1) | partition (8) | append:   leaderEpoch (4) | end (1) | batch
+///                          | truncate: from (8)
+///                          | rewrite:  pass (4) | batch
+///                          | finish compaction: pass (4) | start (8) | end (8) | batches (4)
+///                          | checked append: leaderEpoch (4) | check << 4 + end (1) | batch
+/// ```
+/// Big-endian. A checked append stores its transaction number in the batch's base offset, which is
+/// overwritten when the batch is read.
+public final class PartitionCommandCodec {
+
+    /// The format level of all commands but [CheckedAppend].
+    public static final int LEVEL = 2;
+
+    private static final byte APPEND = 1;
+    private static final byte OPEN = 2;
+    private static final byte DELETE = 3;
+    private static final byte TRUNCATE = 4;
+    private static final byte REWRITE = 5;
+    private static final byte FINISH_COMPACTION = 6;
+
+    private static final byte CHECKED_APPEND = 16;
+    private static final int CHECK_SHIFT = 4;
+    private static final int END_MASK = 0x0f;
+    private static final int HEADER_BYTES = 9;
+
+    /// The bytes that precede the batch in an append.
+    public static final int APPEND_BYTES = HEADER_BYTES + 5;
+
+    /// The bytes that precede the batch in a rewrite. No more than in an append, so that any
+    /// appended batch also fits here.
+    private static final int REWRITE_BYTES = HEADER_BYTES + Integer.BYTES;
+
+    private PartitionCommandCodec() {}
+
+    /// The format level that a node needs to read a command.
+    public static int level(PartitionCommand command) {
+        return command instanceof CheckedAppend ? FormatLevel.V0_3 : LEVEL;
+    }
+
+    /// @param batch copied, from its position on
+    public static ByteBuffer append(
+            long partition, int leaderEpoch, TransactionEnd end, ByteBuffer batch) {
+        ByteBuffer command = ByteBuffer.allocate(APPEND_BYTES + batch.remaining());
+        append(command, partition, leaderEpoch, end, batch);
+        return command.flip();
+    }
+
+    /// Encodes an append into `to`, which must have room for [#APPEND_BYTES] plus the batch.
+    public static void append(
+            ByteBuffer to, long partition, int leaderEpoch, TransactionEnd end, ByteBuffer batch) {
+        to.put(APPEND)
+                .putLong(partition)
+                .putInt(leaderEpoch)
+                .put((byte) end.number())
+                .put(batch.duplicate());
+    }
+
+    /// Turns an encoded append into a [CheckedAppend], in place. It needs [FormatLevel#V0_3].
+    ///
+    /// @param append begins at index 0
+    public static ByteBuffer checked(ByteBuffer append, long transaction, SequenceCheck check) {
+        int flags = append.get(APPEND_BYTES - 1) | check.number() << CHECK_SHIFT;
+        return append.put(0, CHECKED_APPEND)
+                .put(APPEND_BYTES - 1, (byte) flags)
+                .putLong(APPEND_BYTES, transaction);
+    }
+
+    public static ByteBuffer open(long partition) {
+        return header(OPEN, partition, HEADER_BYTES).flip();
+    }
+
+    public static ByteBuffer delete(long partition) {
+        return header(DELETE, partition, HEADER_BYTES).flip();
+    }
+
+    public static ByteBuffer truncate(long partition, long from) {
+        return header(TRUNCATE, partition, HEADER_BYTES + Long.BYTES).putLong(from).flip();
+    }
+
+    /// @param batch copied, from its position on; its base offset is preserved
+    public static ByteBuffer rewrite(long partition, int pass, ByteBuffer batch) {
+        return header(REWRITE, partition, REWRITE_BYTES + batch.remaining())
+                .putInt(pass)
+                .put(batch.duplicate())
+                .flip();
+    }
+
+    public static ByteBuffer finishCompaction(
+            long partition, int pass, long start, long end, int batches) {
+        return header(FINISH_COMPACTION, partition, HEADER_BYTES + 2 * Integer.BYTES + 2 * Long.BYTES)
+                .putInt(pass)
+                .putLong(start)
+                .putLong(end)
+                .putInt(batches)
+                .flip();
+    }
+
+    private static ByteBuffer header(byte kind, long partition, int bytes) {
+        return ByteBuffer.allocate(bytes).put(kind).putLong(partition);
+    }
+
+    /// Copies a batch's header, from which [#append] or [#rewrite] builds the header of a large
+    /// command. The whole batch is that command's payload.
+    public static ByteBuffer headerOf(ByteBuffer batch) {
+        return ByteBuffer.allocate(BatchHeader.BYTES)
+                .put(batch.slice(batch.position(), BatchHeader.BYTES))
+                .flip();
+    }
+
+    /// Decodes a large command, see [#headerOf].
+    public static PartitionCommand decodeWithPayload(int version, ByteBuffer commandHeader, long address, int bytes) {
+        PartitionCommand command = decode(version, commandHeader, 0);
+        if (command instanceof Append small) {
+            return withPayload(small, address, bytes);
+        }
+        if (command instanceof CheckedAppend(Append small, long transaction, SequenceCheck check)) {
+            return new CheckedAppend(withPayload(small, address, bytes), transaction, check);
+        }
+        if (command instanceof Rewrite small) {
+            return new Rewrite(
+                    small.partition(),
+                    small.pass(),
+                    small.baseOffset(),
+                    address,
+                    bytes,
+                    small.header());
+        }
+        throw new Check.InvariantViolation("Unexpected large payload for " + command);
+    }
+
+    private static Append withPayload(Append small, long address, int bytes) {
+        return new Append(
+                small.partition(),
+                small.leaderEpoch(),
+                small.end(),
+                address,
+                bytes,
+                small.header());
+    }
+
+    /// @param address the payload address of the first byte of `in`
+    public static PartitionCommand decode(int version, ByteBuffer in, long address) {
+        FormatLevel.requireSupported(version);
+        ByteBuffer rest = in.duplicate();
+        byte kind = rest.get();
+        long partition = rest.getLong();
+        return switch (kind) {
+            case APPEND, CHECKED_APPEND -> {
+                int leaderEpoch = rest.getInt();
+                int flags = rest.get();
+                Append append =
+                        new Append(
+                                partition,
+                                leaderEpoch,
+                                NumberedEnum.of(TransactionEnd.class, flags & END_MASK),
+                                address + APPEND_BYTES,
+                                rest.remaining(),
+                                BatchHeader.read(rest));
+                yield kind == APPEND
+                        ? append
+                        : new CheckedAppend(
+                                append,
+                                rest.getLong(rest.position()),
+                                NumberedEnum.of(SequenceCheck.class, flags >> CHECK_SHIFT));
+            }
+            case OPEN -> new Open(partition);
+            case DELETE -> new Delete(partition);
+            case TRUNCATE -> new Truncate(partition, rest.getLong());
+            case REWRITE -> {
+                int pass = rest.getInt();
+                yield new Rewrite(
+                        partition,
+                        pass,
+                        rest.getLong(rest.position()),
+                        address + REWRITE_BYTES,
+                        rest.remaining(),
+                        BatchHeader.read(rest));
+            }
+            case FINISH_COMPACTION ->
+                    new FinishCompaction(
+                            partition,
+                            rest.getInt(),
+                            rest.getLong(),
+                            rest.getLong(),
+                            rest.getInt());
+            default ->
+                    throw new Check.InvariantViolation(
+                            "Unknown command kind " + kind + " for partitions");
+        };
+    }
+}

@@ -1,0 +1,27 @@
+package io.mainstay.topics.command;
+
+import io.mainstay.topics.api.ArrivalMark;
+import io.mainstay.topics.api.TopicChange;
+
+import java.util.Map;
+import java.util.UUID;
+
+/// A command for [TopicsMachine], which holds the topic metadata in `meta`.
+public sealed interface TopicMetadataCommand {
+
+    /// A change that a client requested.
+    ///
+    /// @param id the id to give a new topic, because a state machine must not generate random
+    ///     numbers
+    record Change(UUID id, TopicChange change) implements TopicMetadataCommand {}
+
+    /// A [Change] below format level 5. A topic that it creates is [legacy][TopicView#legacy], and
+    /// a legacy topic that it alters stays legacy.
+    record LegacyChange(UUID id, TopicChange change) implements TopicMetadataCommand {}
+
+    /// Sets arrival marks; nothing happens if the topic was deleted meanwhile.
+    ///
+    /// @param marks by partition
+    record MarkArrivals(UUID id, String name, Map<Integer, ArrivalMark> marks)
+            implements TopicMetadataCommand {}
+}

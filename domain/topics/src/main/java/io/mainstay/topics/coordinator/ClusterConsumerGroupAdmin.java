@@ -1,0 +1,127 @@
+package io.mainstay.topics.coordinator;
+
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.coordinator.ConsumerGroupRpcs.EndTransactionRequest;
+import io.mainstay.topics.coordinator.ConsumerGroupRpcs.ResetRequest;
+
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/// A cluster-wide [ConsumerGroupAdmin] that sends each request to the node that coordinates the
+/// group.
+final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
+
+    private static final int NO_COORDINATOR = -1;
+
+    private final PeerRpc rpc;
+    private final LocalConsumerGroupAdmin local;
+    private final ToIntFunction<String> coordinator;
+    private final Supplier<Set<Integer>> coordinators;
+
+    /// @param local the groups that this node coordinates
+    /// @param coordinator returns the coordinator of a group name, or -1
+    /// @param coordinators the nodes that coordinate groups, including -1 if a partition has no
+    ///     leader
+    ClusterConsumerGroupAdmin(
+            PeerRpc rpc,
+            LocalConsumerGroupAdmin local,
+            ToIntFunction<String> coordinator,
+            Supplier<Set<Integer>> coordinators) {
+        this.coordinators = coordinators;
+        this.rpc = rpc;
+        this.local = local;
+        this.coordinator = coordinator;
+        // A failed read sends no response, so the caller times out instead of seeing no groups.
+        rpc.serve(ConsumerGroupRpcs.LIST, (node, request, done) -> local.list().thenAccept(done));
+        rpc.serve(
+                ConsumerGroupRpcs.DESCRIBE, (node, name, done) -> local.describe(name).thenAccept(done));
+        rpc.serve(ConsumerGroupRpcs.RESET, (node, resetRequest, done) -> resetOffsets(resetRequest).thenAccept(done));
+    }
+
+    private static ResetOutcome rejectUnavailable() {
+        return new ResetOutcome.Rejected(UNAVAILABLE);
+    }
+
+    private CompletableFuture<ResetOutcome> resetOffsets(ResetRequest resetRequest) {
+        TopicView topic = local.topicStore().topics().topic(resetRequest.topic());
+        return topic == null
+                ? CompletableFuture.completedFuture(
+                        new ResetOutcome.Rejected("Unknown topic '" + resetRequest.topic() + "'"))
+                : local.resetOffsets(resetRequest.group(), topic, resetRequest.to(), resetRequest.dryRun());
+    }
+
+    /// Commits or aborts the offsets of a transaction on a remote coordinator.
+    ///
+    /// @param node the coordinator, which must not be this node
+    CompletableFuture<Boolean> endTransaction(int node, EndTransactionRequest end) {
+        return call(node, ConsumerGroupRpcs.END_TRANSACTION, end, false);
+    }
+
+    private <Q, A> CompletableFuture<A> call(int node, RpcMethod<Q, A> method, Q request, A fallback) {
+        CompletableFuture<A> response = new CompletableFuture<>();
+        rpc.call(node, method, request, result -> response.complete(result.orElse(fallback)));
+        return response;
+    }
+
+    /// Whether this node handles a request for that coordinator itself.
+    private boolean isLocal(int node) {
+        return node == NO_COORDINATOR || node == rpc.transport().self();
+    }
+
+    @Override
+    public CompletableFuture<List<Group>> list() {
+        if (rpc.transport().others().isEmpty()) {
+            return local.list();
+        }
+        CompletableFuture<List<Group>> all = new CompletableFuture<>();
+        rpc.callAll(
+                ConsumerGroupRpcs.LIST,
+                true,
+                responses -> {
+                    if (!responses.byNode().keySet().containsAll(coordinators.get())) {
+                        all.completeExceptionally(unavailable());
+                        return;
+                    }
+                    List<Group> found = new ArrayList<>();
+                    responses.byNode().values().forEach(found::addAll);
+                    found.sort(Comparator.comparing(Group::name));
+                    all.complete(found);
+                });
+        return all;
+    }
+
+    @Override
+    public CompletableFuture<Details> describe(String name) {
+        int node = coordinator.applyAsInt(name);
+        return isLocal(node) ? local.describe(name) : remoteDetails(node, name);
+    }
+
+    private CompletableFuture<Details> remoteDetails(int node, String name) {
+        CompletableFuture<Optional<Details>> response = new CompletableFuture<>();
+        rpc.call(node, ConsumerGroupRpcs.DESCRIBE, name, response::complete);
+        return response.thenApply(details -> details.orElseThrow(ClusterConsumerGroupAdmin::unavailable));
+    }
+
+    private static RuntimeException unavailable() {
+        return new CoordinatorNotAvailableException(UNAVAILABLE);
+    }
+
+    @Override
+    public CompletableFuture<ResetOutcome> resetOffsets(String name, TopicView topic, ResetTarget to, boolean dryRun) {
+        int node = coordinator.applyAsInt(name);
+        return isLocal(node)
+                ? local.resetOffsets(name, topic, to, dryRun)
+                : call(node, ConsumerGroupRpcs.RESET, new ResetRequest(name, topic.name(), to, dryRun), rejectUnavailable());
+    }
+}

@@ -1,0 +1,170 @@
+package io.mainstay.topics.coordinator;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.topics.api.ConsumerGroupAdmin.Details;
+import io.mainstay.topics.api.ConsumerGroupAdmin.Group;
+import io.mainstay.topics.api.ConsumerGroupAdmin.Member;
+import io.mainstay.topics.api.ConsumerGroupAdmin.OffsetChange;
+import io.mainstay.topics.api.ConsumerGroupAdmin.GroupOffset;
+import io.mainstay.topics.api.ConsumerGroupAdmin.ResetOutcome;
+import io.mainstay.topics.api.ConsumerGroupAdmin.ResetTarget;
+import io.mainstay.topics.api.ProducerTransactions.Producer;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/// Defines and encodes the RPCs that a node sends to the coordinator of a consumer group.
+final class ConsumerGroupRpcs {
+
+    private static final int INITIAL_BUFFER_BYTES = 512;
+
+    private ConsumerGroupRpcs() {}
+
+    /// @param topic the topic name
+    record ResetRequest(String group, String topic, ResetTarget to, boolean dryRun) {}
+
+    /// @param partition the index in `__consumer_offsets`
+    record EndTransactionRequest(int partition, Producer producer, boolean commit) {}
+
+    static final RpcMethod<Boolean, List<Group>> LIST =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.LOG_GROUPS,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    RpcMethod.ACK,
+                    codec(
+                            (out, groups) -> {
+                                out.number(groups.size());
+                                groups.forEach(
+                                        item ->
+                                                out.text(item.name())
+                                                        .text(item.state())
+                                                        .text(item.protocol()));
+                            },
+                            in -> readList(in, () -> new Group(in.text(), in.text(), in.text()))));
+
+    static final RpcMethod<String, Details> DESCRIBE =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.LOG_GROUP,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    codec(FieldWriter::text, FieldReader::text),
+                    codec(ConsumerGroupRpcs::write, ConsumerGroupRpcs::readDetails));
+
+    static final RpcMethod<ResetRequest, ResetOutcome> RESET =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.LOG_RESET,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    codec(ConsumerGroupRpcs::write, ConsumerGroupRpcs::readResetRequest),
+                    codec(ConsumerGroupRpcs::write, ConsumerGroupRpcs::readResetOutcome));
+
+    /// The response is sent once the marker is durable or has failed.
+    static final RpcMethod<EndTransactionRequest, Boolean> END_TRANSACTION =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.LOG_END,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    codec(
+                            (out, end) ->
+                                    out.number(end.partition)
+                                            .number(end.producer.id())
+                                            .number(end.producer.epoch())
+                                            .flag(end.commit),
+                            in ->
+                                    new EndTransactionRequest(
+                                            (int) in.number(),
+                                            new Producer(in.number(), (short) in.number()),
+                                            in.flag())),
+                    codec(FieldWriter::flag, FieldReader::flag));
+
+    private static <T> RpcMethod.Codec<T> codec(
+            BiConsumer<FieldWriter, T> write, Function<FieldReader, T> read) {
+        return new RpcMethod.Codec<>() {
+            @Override
+            public ByteBuffer write(T value) {
+                FieldWriter out = new FieldWriter(INITIAL_BUFFER_BYTES);
+                write.accept(out, value);
+                return out.finish();
+            }
+
+            @Override
+            public T read(ByteBuffer bytes) {
+                return read.apply(new FieldReader(bytes));
+            }
+        };
+    }
+
+    private static <T> List<T> readList(FieldReader in, java.util.function.Supplier<T> item) {
+        List<T> all = new ArrayList<>();
+        for (int left = in.count(1); left > 0; left--) {
+            all.add(item.get());
+        }
+        return all;
+    }
+
+    private static void write(FieldWriter out, Details details) {
+        out.text(details.name()).number(details.members().size());
+        details.members().forEach(item -> out.text(item.id()).text(item.client()).text(item.host()));
+        out.number(details.offsets().size());
+        for (GroupOffset item : details.offsets()) {
+            out.text(item.topic()).number(item.partition()).number(item.offset()).number(item.end());
+        }
+    }
+
+    private static Details readDetails(FieldReader in) {
+        return new Details(
+                in.text(),
+                readList(in, () -> new Member(in.text(), in.text(), in.text())),
+                readList(
+                        in,
+                        () ->
+                                new GroupOffset(
+                                        in.text(), (int) in.number(), in.number(), in.number())));
+    }
+
+    private static void write(FieldWriter out, ResetRequest request) {
+        out.text(request.group).text(request.topic).flag(request.dryRun);
+        switch (request.to) {
+            case ResetTarget.Earliest() -> out.number(0);
+            case ResetTarget.Latest() -> out.number(1);
+            case ResetTarget.Offset(long offset) -> out.number(2).number(offset);
+            case ResetTarget.Since(long unixMs) -> out.number(3).number(unixMs);
+        }
+    }
+
+    private static ResetRequest readResetRequest(FieldReader in) {
+        String group = in.text();
+        String topic = in.text();
+        boolean dryRun = in.flag();
+        int kind = (int) in.number();
+        ResetTarget to =
+                switch (kind) {
+                    case 0 -> new ResetTarget.Earliest();
+                    case 1 -> new ResetTarget.Latest();
+                    case 2 -> new ResetTarget.Offset(in.number());
+                    case 3 -> new ResetTarget.Since(in.number());
+                    default -> throw new IllegalArgumentException("Unknown offset reset target " + kind);
+                };
+        return new ResetRequest(group, topic, to, dryRun);
+    }
+
+    private static void write(FieldWriter out, ResetOutcome reset) {
+        switch (reset) {
+            case ResetOutcome.Rejected(String message) -> out.flag(false).text(message);
+            case ResetOutcome.Done(List<OffsetChange> moves) -> {
+                out.flag(true).number(moves.size());
+                moves.forEach(
+                        item -> out.number(item.partition()).number(item.from()).number(item.to()));
+            }
+        }
+    }
+
+    private static ResetOutcome readResetOutcome(FieldReader in) {
+        return in.flag()
+                ? new ResetOutcome.Done(
+                        readList(in, () -> new OffsetChange((int) in.number(), in.number(), in.number())))
+                : new ResetOutcome.Rejected(in.text());
+    }
+}

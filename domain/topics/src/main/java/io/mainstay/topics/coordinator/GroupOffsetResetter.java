@@ -1,0 +1,109 @@
+package io.mainstay.topics.coordinator;
+
+import io.mainstay.topics.api.ConsumerGroupAdmin.OffsetChange;
+import io.mainstay.topics.api.ConsumerGroupAdmin.ResetOutcome;
+import io.mainstay.topics.api.ConsumerGroupAdmin.ResetTarget;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicView;
+
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// Resets a consumer group's offsets for a topic by committing them on the group's behalf.
+record GroupOffsetResetter(OffsetRequestHandler offsets, TopicStore topicStore) {
+
+    /// @param committed the group's current offsets, by partition
+    CompletableFuture<ResetOutcome> reset(
+            String group, TopicView topic, ResetTarget to, boolean dryRun, Map<Integer, Long> committed) {
+        List<CompletableFuture<OffsetChange>> changes = new ArrayList<>();
+        for (int i = 0; i < topic.partitions(); i++) {
+            int partition = i;
+            PartitionOffsets range = topicStore.localOffsets(topic, partition);
+            if (range == null) {
+                return rejected(
+                        "This node has no replica of partition %d of topic '%s'"
+                                .formatted(partition, topic.name()));
+            }
+            changes.add(
+                    targetOffset(topic, partition, range, to)
+                            .thenApply(
+                                    offset ->
+                                            new OffsetChange(
+                                                    partition,
+                                                    committed.getOrDefault(partition, -1L),
+                                                    offset)));
+        }
+        return CompletableFuture.allOf(changes.toArray(CompletableFuture[]::new))
+                .handle((_, failure) -> failure == null)
+                .thenCompose(
+                        found -> {
+                            if (!found) {
+                                return rejected(
+                                        "Offset lookup by timestamp failed: the records cannot be read, or the search timed out");
+                            }
+                            List<OffsetChange> all = changes.stream().map(CompletableFuture::join).toList();
+                            return dryRun
+                                    ? CompletableFuture.<ResetOutcome>completedFuture(new ResetOutcome.Done(all))
+                                    : commit(group, topic, all);
+                        });
+    }
+
+    private static CompletableFuture<ResetOutcome> rejected(String message) {
+        return CompletableFuture.completedFuture(new ResetOutcome.Rejected(message));
+    }
+
+    private CompletableFuture<Long> targetOffset(
+            TopicView topic, int partition, PartitionOffsets range, ResetTarget to) {
+        return switch (to) {
+            case ResetTarget.Earliest() -> CompletableFuture.completedFuture(range.start());
+            case ResetTarget.Latest() -> CompletableFuture.completedFuture(range.end());
+            case ResetTarget.Offset(long offset) ->
+                    CompletableFuture.completedFuture(Math.clamp(offset, range.start(), range.end()));
+            case ResetTarget.Since(long unixMs) ->
+                    topicStore.offsetForTime(topic, partition, unixMs)
+                            .thenApply(
+                                    found -> found.map(TopicStore.TimedOffset::offset).orElse(range.end()));
+        };
+    }
+
+    private CompletableFuture<ResetOutcome> commit(String group, TopicView topic, List<OffsetChange> changes) {
+        OffsetCommitRequestTopic requestTopic = new OffsetCommitRequestTopic().setName(topic.name());
+        for (OffsetChange change : changes) {
+            requestTopic.partitions()
+                    .add(
+                            new OffsetCommitRequestPartition()
+                                    .setPartitionIndex(change.partition())
+                                    .setCommittedOffset(change.to())
+                                    .setCommittedMetadata(""));
+        }
+        OffsetCommitRequestData request =
+                new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(requestTopic));
+        return offsets.commit(LocalConsumerGroupAdmin.internalContext(ApiKeys.OFFSET_COMMIT), request)
+                .thenApply(response -> outcome(response, group, changes));
+    }
+
+    private static ResetOutcome outcome(OffsetCommitResponseData response, String group, List<OffsetChange> changes) {
+        for (var topic : response.topics()) {
+            for (var partition : topic.partitions()) {
+                Errors error = Errors.forCode(partition.errorCode());
+                if (error != Errors.NONE) {
+                    return new ResetOutcome.Rejected(
+                            error == Errors.UNKNOWN_MEMBER_ID
+                                    ? LocalConsumerGroupAdmin.activeGroupMessage(group)
+                                    : error.message());
+                }
+            }
+        }
+        return new ResetOutcome.Done(changes);
+    }
+}

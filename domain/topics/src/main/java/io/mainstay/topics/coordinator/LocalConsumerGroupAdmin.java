@@ -1,0 +1,222 @@
+package io.mainstay.topics.coordinator;
+
+import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicView;
+
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.coordinator.group.GroupCoordinatorService;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// A [ConsumerGroupAdmin] for the groups that this node coordinates, backed by Kafka's coordinator
+/// service.
+///
+/// @param ensureTopic creates `__consumer_offsets` if it does not exist yet
+record LocalConsumerGroupAdmin(
+        GroupCoordinatorService service,
+        OffsetRequestHandler offsets,
+        TopicStore topicStore,
+        Supplier<CompletableFuture<Boolean>> ensureTopic)
+        implements ConsumerGroupAdmin {
+
+    private static final Comparator<GroupOffset> BY_PARTITION =
+            Comparator.comparing(GroupOffset::topic).thenComparingInt(GroupOffset::partition);
+
+    /// Builds the context of a request that the node itself issues.
+    static RequestContext internalContext(ApiKeys key) {
+        return new RequestContext(
+                new RequestHeader(key, key.latestVersion(), "mainstay", 0),
+                "mainstay",
+                InetAddress.getLoopbackAddress(),
+                KafkaPrincipal.ANONYMOUS,
+                new ListenerName("MAINSTAY"),
+                SecurityProtocol.PLAINTEXT,
+                ClientInformation.EMPTY,
+                false);
+    }
+
+    @Override
+    public CompletableFuture<List<Group>> list() {
+        return service.listGroups(internalContext(ApiKeys.LIST_GROUPS), new ListGroupsRequestData())
+                .thenApply(
+                        response ->
+                                groupsOrThrow(response).stream()
+                                        .map(
+                                                item ->
+                                                        new Group(
+                                                                item.groupId(),
+                                                                item.groupState(),
+                                                                item.groupType()))
+                                        .sorted(Comparator.comparing(Group::name))
+                                        .toList());
+    }
+
+    /// Throws if a partition is loading, because the list would be incomplete.
+    private static List<ListedGroup> groupsOrThrow(ListGroupsResponseData response) {
+        Errors.forCode(response.errorCode()).maybeThrow();
+        return response.groups();
+    }
+
+    @Override
+    public CompletableFuture<Details> describe(String name) {
+        if (topicStore.topics().topic(ConsumerGroupCoordinator.TOPIC) == null) {
+            return CompletableFuture.completedFuture(new Details(name, List.of(), List.of()));
+        }
+        return members(name)
+                .thenCombine(
+                        groupOffsets(name).thenCombine(shareGroupOffsets(name), LocalConsumerGroupAdmin::firstNonEmpty),
+                        (members, groupOffsets) -> new Details(name, members, groupOffsets));
+    }
+
+    /// A group uses one of three protocols.
+    private CompletableFuture<List<Member>> members(String name) {
+        CompletableFuture<List<Member>> classic =
+                service.describeGroups(internalContext(ApiKeys.DESCRIBE_GROUPS), List.of(name))
+                        .thenApply(
+                                groups ->
+                                        groups.stream()
+                                                .flatMap(group -> group.members().stream())
+                                                .map(
+                                                        item ->
+                                                                new Member(
+                                                                        item.memberId(),
+                                                                        item.clientId(),
+                                                                        item.clientHost()))
+                                                .toList());
+        CompletableFuture<List<Member>> consumer =
+                service.consumerGroupDescribe(internalContext(ApiKeys.CONSUMER_GROUP_DESCRIBE), List.of(name))
+                        .thenApply(
+                                groups ->
+                                        groups.stream()
+                                                .flatMap(group -> group.members().stream())
+                                                .map(
+                                                        item ->
+                                                                new Member(
+                                                                        item.memberId(),
+                                                                        item.clientId(),
+                                                                        item.clientHost()))
+                                                .toList());
+        CompletableFuture<List<Member>> share =
+                service.shareGroupDescribe(internalContext(ApiKeys.SHARE_GROUP_DESCRIBE), List.of(name))
+                        .thenApply(
+                                groups ->
+                                        groups.stream()
+                                                .flatMap(group -> group.members().stream())
+                                                .map(
+                                                        item ->
+                                                                new Member(
+                                                                        item.memberId(),
+                                                                        item.clientId(),
+                                                                        item.clientHost()))
+                                                .toList());
+        return classic.thenCombine(consumer, LocalConsumerGroupAdmin::firstNonEmpty)
+                .thenCombine(share, LocalConsumerGroupAdmin::firstNonEmpty);
+    }
+
+    private static <T> List<T> firstNonEmpty(List<T> item, List<T> other) {
+        return item.isEmpty() ? other : item;
+    }
+
+    static String activeGroupMessage(String name) {
+        return "Consumer group '%s' has active members; stop its consumers first".formatted(name);
+    }
+
+    @Override
+    public CompletableFuture<ResetOutcome> resetOffsets(String name, TopicView topic, ResetTarget to, boolean dryRun) {
+        return ensureTopic.get()
+                .thenCompose(exists -> describe(name))
+                .thenCompose(
+                        group -> {
+                            if (!group.members().isEmpty()) {
+                                return CompletableFuture.completedFuture(
+                                        new ResetOutcome.Rejected(activeGroupMessage(name)));
+                            }
+                            Map<Integer, Long> committed = new HashMap<>();
+                            for (GroupOffset groupOffset : group.offsets()) {
+                                if (groupOffset.topic().equals(topic.name())) {
+                                    committed.put(groupOffset.partition(), groupOffset.offset());
+                                }
+                            }
+                            return new GroupOffsetResetter(offsets, topicStore)
+                                    .reset(name, topic, to, dryRun, committed);
+                        })
+                .exceptionally(failure -> new ResetOutcome.Rejected(ConsumerGroupAdmin.UNAVAILABLE));
+    }
+
+    private CompletableFuture<List<GroupOffset>> groupOffsets(String name) {
+        return offsets.fetch(
+                        internalContext(ApiKeys.OFFSET_FETCH),
+                        new OffsetFetchRequestGroup().setGroupId(name).setTopics(null),
+                        false)
+                .thenApply(this::groupOffsets);
+    }
+
+    /// The start offsets of a share group; empty for any other group.
+    private CompletableFuture<List<GroupOffset>> shareGroupOffsets(String name) {
+        return service.describeShareGroupAllOffsets(
+                        internalContext(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS),
+                        new DescribeShareGroupOffsetsRequestGroup()
+                                .setGroupId(name)
+                                .setTopics(null))
+                .thenApply(
+                        group -> {
+                            List<GroupOffset> groupOffsets = new ArrayList<>();
+                            for (var topic : group.topics()) {
+                                for (var partition : topic.partitions()) {
+                                    groupOffsets.add(
+                                            groupOffset(
+                                                    topic.topicName(),
+                                                    partition.partitionIndex(),
+                                                    partition.startOffset()));
+                                }
+                            }
+                            groupOffsets.removeIf(groupOffset -> groupOffset.offset() < 0);
+                            groupOffsets.sort(BY_PARTITION);
+                            return groupOffsets;
+                        });
+    }
+
+    private GroupOffset groupOffset(String topic, int partition, long offset) {
+        TopicView view = topicStore.topics().topic(topic);
+        PartitionOffsets range = view == null ? null : topicStore.localOffsets(view, partition);
+        return new GroupOffset(topic, partition, offset, range == null ? -1 : range.end());
+    }
+
+    private List<GroupOffset> groupOffsets(OffsetFetchResponseGroup group) {
+        Errors.forCode(group.errorCode()).maybeThrow();
+        List<GroupOffset> groupOffsets = new ArrayList<>();
+        for (var topic : group.topics()) {
+            for (var partition : topic.partitions()) {
+                groupOffsets.add(
+                        groupOffset(
+                                topic.name(),
+                                partition.partitionIndex(),
+                                partition.committedOffset()));
+            }
+        }
+        groupOffsets.sort(BY_PARTITION);
+        return groupOffsets;
+    }
+}

@@ -1,0 +1,190 @@
+package io.mainstay.topics.rules;
+
+import io.mainstay.common.Check;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicChange.Configure;
+import io.mainstay.topics.api.TopicChange.Create;
+import io.mainstay.topics.api.TopicChange.Delete;
+import io.mainstay.topics.api.TopicChange.Grow;
+import io.mainstay.topics.api.TopicChangeOutcome.Reason;
+import io.mainstay.topics.api.TopicChangeOutcome.Rejected;
+import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Validates topic changes before they are proposed.
+public final class TopicRules {
+
+    /// Kafka's limit in characters, which derives from the file names on its brokers.
+    private static final int MAX_NAME_LENGTH = 249;
+
+    /// The limit per topic.
+    public static final int MAX_PARTITIONS = 10_000;
+
+    /// Settings whose effect a node of release 0.2.0 would ignore, and which that release rejected.
+    private static final Set<TopicSetting> UNKNOWN_TO_LEGACY_NODES =
+            Set.of(
+                    TopicSetting.MAX_DECOMPRESSED_MESSAGE_BYTES,
+                    TopicSetting.GZIP_LEVEL,
+                    TopicSetting.LZ4_LEVEL,
+                    TopicSetting.ZSTD_LEVEL);
+
+    private TopicRules() {}
+
+    /// Returns the rejection for a change, or `null` if it is valid.
+    ///
+    /// @param current the existing topic of that name, if any
+    /// @param legacy whether the cluster may still have nodes of release 0.2.0
+    public static @Nullable Rejected validate(
+            TopicChange change, @Nullable TopicView current, boolean legacy) {
+        return switch (change) {
+            case Create(String name, int partitions, var settings) -> {
+                Rejected rejection = validateName(name);
+                rejection = rejection == null ? validatePartitions(partitions) : rejection;
+                yield rejection == null ? validateSettings(settings, Map.of(), legacy) : rejection;
+            }
+            case Delete _ -> null;
+            case Grow(String _, int partitions) -> validatePartitions(partitions);
+            case Configure(String _, var settings) ->
+                    validateSettings(
+                            settings, current == null ? Map.of() : current.settings(), legacy);
+        };
+    }
+
+    /// Returns the change with its values in canonical spelling. It must have passed [#validate].
+    public static TopicChange canonical(TopicChange change) {
+        return switch (change) {
+            case Create(String name, int partitions, var given) -> {
+                Map<String, String> settings = new TreeMap<>();
+                given.forEach((key, value) -> settings.put(key, canonical(key, value)));
+                yield new Create(name, partitions, settings);
+            }
+            case Configure(String name, var given) -> {
+                Map<String, @Nullable String> settings = new TreeMap<>();
+                given.forEach(
+                        (key, value) -> {
+                            if (TopicSetting.of(key) != null) {
+                                settings.put(key, value == null ? null : canonical(key, value));
+                            }
+                        });
+                yield new Configure(name, settings);
+            }
+            case Delete _, Grow _ -> change;
+        };
+    }
+
+    private static String canonical(String key, String value) {
+        TopicSetting setting = Check.present(TopicSetting.of(key), "Unknown topic setting after validation");
+        return Check.present(TopicSettingParser.canonical(setting, value), "Invalid topic setting value after validation");
+    }
+
+    /// Applies Kafka's rule for topic names.
+    public static @Nullable Rejected validateName(String name) {
+        boolean valid =
+                !name.isEmpty()
+                        && name.length() <= MAX_NAME_LENGTH
+                        && !name.equals(".")
+                        && !name.equals("..")
+                        && name.chars().allMatch(TopicRules::isLegalChar);
+        return valid
+                ? null
+                : new Rejected(
+                        Reason.BAD_NAME,
+                        "Invalid topic name '%s' (allowed: 1 to %d characters from a-z, A-Z, 0-9, '.', '_' and '-')"
+                                .formatted(abbreviate(name), MAX_NAME_LENGTH));
+    }
+
+    private static boolean isLegalChar(int c) {
+        return c >= 'a' && c <= 'z'
+                || c >= 'A' && c <= 'Z'
+                || c >= '0' && c <= '9'
+                || c == '.'
+                || c == '_'
+                || c == '-';
+    }
+
+    private static String abbreviate(String text) {
+        return text.length() <= MAX_NAME_LENGTH ? text : text.substring(0, MAX_NAME_LENGTH) + "…";
+    }
+
+    private static @Nullable Rejected validatePartitions(int partitions) {
+        return partitions >= 1 && partitions <= MAX_PARTITIONS
+                ? null
+                : new Rejected(
+                        Reason.BAD_PARTITIONS,
+                        "Partition count must be between 1 and %d, but is %d"
+                                .formatted(MAX_PARTITIONS, partitions));
+    }
+
+    /// As in Kafka, removing an unknown key is not an error.
+    private static @Nullable Rejected validateSettings(
+            Map<String, ? extends @Nullable String> changes,
+            Map<String, String> current,
+            boolean legacy) {
+        for (Map.Entry<String, ? extends @Nullable String> entry : changes.entrySet()) {
+            String value = entry.getValue();
+            Rejected rejection = value == null ? null : validateValue(entry.getKey(), value, legacy);
+            if (rejection != null) {
+                return rejection;
+            }
+        }
+        TopicSetting minLag = TopicSetting.MIN_COMPACTION_LAG_MS;
+        TopicSetting maxLag = TopicSetting.MAX_COMPACTION_LAG_MS;
+        if (!changes.containsKey(minLag.key()) && !changes.containsKey(maxLag.key())) {
+            return null;
+        }
+        long min = valueAfterChange(minLag, changes, current);
+        long max = valueAfterChange(maxLag, changes, current);
+        return max >= 0 && min > max
+                ? invalidSetting("%s (%d) must not exceed %s (%d)".formatted(minLag.key(), min, maxLag.key(), max))
+                : null;
+    }
+
+    private static long valueAfterChange(
+            TopicSetting setting,
+            Map<String, ? extends @Nullable String> changes,
+            Map<String, String> current) {
+        String value =
+                changes.containsKey(setting.key())
+                        ? changes.get(setting.key())
+                        : current.get(setting.key());
+        return Long.parseLong(value == null ? setting.defaultValue() : value.trim());
+    }
+
+    private static @Nullable Rejected validateValue(String key, String value, boolean legacy) {
+        TopicSetting setting = TopicSetting.of(key);
+        if (setting == null) {
+            return invalidSetting("Unknown topic setting '%s'".formatted(abbreviate(key)));
+        }
+        String canonical = TopicSettingParser.canonical(setting, value);
+        if (canonical == null) {
+            return invalidSetting(
+                    "Invalid %s: '%s' (allowed: %s)"
+                            .formatted(key, abbreviate(value), TopicSettingParser.describe(setting)));
+        }
+        if (canonical.equals(setting.defaultValue())) {
+            return null;
+        }
+        if (setting == TopicSetting.REMOTE_STORAGE_ENABLE) {
+            return invalidSetting(key + " cannot be true: tiered storage is not supported");
+        }
+        if (setting == TopicSetting.MAX_DECOMPRESSED_MESSAGE_BYTES
+                && Long.parseLong(canonical) > BatchRules.MAX_DECOMPRESSED_RECORD_BYTES) {
+            return invalidSetting(
+                    "%s is %s, above the node's limit of %d"
+                            .formatted(key, canonical, BatchRules.MAX_DECOMPRESSED_RECORD_BYTES));
+        }
+        return legacy && UNKNOWN_TO_LEGACY_NODES.contains(setting)
+                ? invalidSetting(key + " cannot be set until the upgrade is completed with 'mainstay cluster finalize'")
+                : null;
+    }
+
+    private static Rejected invalidSetting(String message) {
+        return new Rejected(Reason.BAD_SETTING, message);
+    }
+}

@@ -1,0 +1,51 @@
+package io.mainstay.topics.service;
+
+import io.mainstay.kernel.group.CommandBatcher;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.topics.api.GroupSetting;
+import io.mainstay.topics.api.GroupSettingStore;
+import io.mainstay.topics.command.GroupSettingCommand;
+import io.mainstay.topics.state.GroupSettingsMachine;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/// Implements [GroupSettingStore] on the `meta` raft group.
+final class GroupSettingService implements GroupSettingStore {
+
+    private static final long MAX_PENDING_BYTES = 4L << 20;
+
+    private final GroupSettingsMachine machine;
+    private final CommandBatcher<String> changes;
+
+    GroupSettingService(RaftGroup meta, GroupSettingsMachine machine) {
+        this.machine = machine;
+        this.changes =
+                new CommandBatcher<>(
+                        meta, MachineId.GROUP_SETTINGS, MAX_PENDING_BYTES, new ErrorMessageMapper());
+    }
+
+    @Override
+    public Map<String, String> overrides(String group) {
+        return machine.overrides(group);
+    }
+
+    @Override
+    public CompletableFuture<String> change(String group, Map<String, @Nullable String> updates) {
+        String error = GroupSetting.validate(updates);
+        if (error != null) {
+            return CompletableFuture.completedFuture(error);
+        }
+        CompletableFuture<String> result = new CompletableFuture<>();
+        changes.submit(
+                GroupSettingCommand.LEVEL,
+                new GroupSettingCommand(group, new TreeMap<>(updates)).encode(),
+                false,
+                result::complete);
+        return result;
+    }
+}

@@ -1,0 +1,209 @@
+package io.mainstay.topics.service;
+
+import io.mainstay.kernel.group.CommandBatcher;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendOutcome.Reason;
+import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.topics.api.AppendOutcome.Unknown;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
+import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
+import io.mainstay.topics.command.PartitionCommandCodec;
+import io.mainstay.topics.rules.BatchRules;
+import io.mainstay.topics.service.ProducerAppendHandler.Checks;
+import io.mainstay.topics.state.PartitionsMachine;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/// The local replica of one raft group that hosts partitions. Proposes their commands and gives
+/// access to their state and stored batches. Thread-safe.
+final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
+
+    /// The heap limit for batches that are waiting to be written to the raft log.
+    private static final long MAX_PENDING_BYTES = TopicStore.MAX_QUEUED_BYTES;
+
+    private static final int NOT_LEADER = -1;
+
+    private final RaftGroup group;
+    private final PartitionsMachine machine;
+    private final CommandBatcher<AppendOutcome> commands;
+    private final Runnable onLeadershipGained;
+    private volatile int term = NOT_LEADER;
+
+    /// @param onLeadershipGained called on the apply thread when this node becomes the leader
+    PartitionRaftGroup(RaftGroup group, PartitionsMachine machine, Runnable onLeadershipGained) {
+        this.group = group;
+        this.machine = machine;
+        this.onLeadershipGained = onLeadershipGained;
+        this.commands =
+                new CommandBatcher<>(group, MachineId.LOGS, MAX_PENDING_BYTES, new FailureMapper());
+    }
+
+    RaftGroup group() {
+        return group;
+    }
+
+    PartitionsMachine machine() {
+        return machine;
+    }
+
+    boolean isLeader() {
+        return term != NOT_LEADER;
+    }
+
+    /// Returns the leader epoch of the group's partitions, which is the raft term; -1 if this node
+    /// is not the leader.
+    int leaderEpoch() {
+        return term;
+    }
+
+    /// Returns the current leader, on any node, as known to this node; `null` if there is none.
+    TopicStore.@Nullable Leadership leadership() {
+        RaftGroup.GroupStatus status = group.status();
+        boolean isFollower =
+                status.role() == RaftGroup.Role.FOLLOWER || status.role() == RaftGroup.Role.OBSERVER;
+        // A newly elected leader serves no requests until it has applied the whole log.
+        return isLeader() || isFollower
+                ? new TopicStore.Leadership(status.leader(), status.term(), status.voters())
+                : null;
+    }
+
+    @Override
+    public void onLeadershipGained(int newTerm) {
+        term = newTerm;
+        onLeadershipGained.run();
+    }
+
+    @Override
+    public void onLeadershipLost(int oldTerm) {
+        term = NOT_LEADER;
+    }
+
+    /// Submits a command on behalf of a client.
+    void submit(ByteBuffer command, boolean freeing, Consumer<AppendOutcome> done) {
+        commands.submit(PartitionCommandCodec.LEVEL, command, freeing, done);
+    }
+
+    /// Appends a transaction marker, also when the disk is full.
+    ///
+    /// @param transaction its number, or 0 if it has none
+    void appendMarker(ByteBuffer append, long transaction, Consumer<AppendOutcome> done) {
+        if (transaction == 0) {
+            submit(append, true, done);
+        } else {
+            commands.submit(
+                    FormatLevel.V0_3,
+                    PartitionCommandCodec.checked(append, transaction, SequenceCheck.NONE),
+                    true,
+                    done);
+        }
+    }
+
+    /// Appends a record batch. It is copied once, directly into the proposal's buffer.
+    ///
+    /// @param logAppendTime whether its records get their arrival time as timestamp
+    void append(
+            long partition,
+            int leaderEpoch,
+            ByteBuffer batch,
+            boolean logAppendTime,
+            @Nullable Checks checks,
+            Consumer<AppendOutcome> done) {
+        long status = group.timeMs();
+        if (batch.remaining() > BatchRules.MAX_SMALL_BYTES) {
+            appendLarge(partition, leaderEpoch, batch, logAppendTime, checks, done);
+            return;
+        }
+        commands.submit(
+                checks == null ? PartitionCommandCodec.LEVEL : FormatLevel.V0_3,
+                PartitionCommandCodec.APPEND_BYTES + batch.remaining(),
+                to -> {
+                    PartitionCommandCodec.append(to, partition, leaderEpoch, TransactionEnd.NONE, batch);
+                    if (checks != null) {
+                        PartitionCommandCodec.checked(to, checks.transaction(), checks.sequence());
+                    }
+                    if (logAppendTime) {
+                        BatchRules.setLogAppendTime(to.position(PartitionCommandCodec.APPEND_BYTES), status);
+                    }
+                },
+                done);
+    }
+
+    private void appendLarge(
+            long partition,
+            int leaderEpoch,
+            ByteBuffer batch,
+            boolean logAppendTime,
+            @Nullable Checks checks,
+            Consumer<AppendOutcome> done) {
+        if (!group.acceptsLargeCommands()) {
+            done.accept(
+                    new Rejected(
+                            Reason.TOO_LARGE,
+                            "Batch of %d bytes exceeds the limit that applies until 'mainstay cluster finalize' completes the upgrade: %d"
+                                    .formatted(batch.remaining(), BatchRules.MAX_SMALL_BYTES)));
+            return;
+        }
+        long status = group.timeMs();
+        ByteBuffer header = PartitionCommandCodec.headerOf(batch);
+        if (logAppendTime) {
+            BatchRules.setLogAppendTime(header, status);
+        }
+        ByteBuffer commandHeader =
+                PartitionCommandCodec.append(partition, leaderEpoch, TransactionEnd.NONE, header);
+        if (checks != null) {
+            PartitionCommandCodec.checked(commandHeader, checks.transaction(), checks.sequence());
+        }
+        commands.submitWithPayload(
+                FormatLevel.V0_3,
+                commandHeader,
+                batch.remaining(),
+                () -> {
+                    ByteBuffer copy =
+                            ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+                    if (logAppendTime) {
+                        BatchRules.setLogAppendTime(copy, status);
+                    }
+                    return copy;
+                },
+                done);
+    }
+
+    /// Like [#propose], for a batch above [BatchRules#MAX_SMALL_BYTES]. The batch is not copied.
+    void proposeLarge(ByteBuffer commandHeader, ByteBuffer batch, Consumer<AppendOutcome> done) {
+        commands.proposeWithPayload(PartitionCommandCodec.LEVEL, commandHeader, batch, done);
+    }
+
+    /// Like [#propose], but accepted even when the disk is full.
+    void proposeFreeing(ByteBuffer command, Consumer<AppendOutcome> done) {
+        commands.proposeFreeing(PartitionCommandCodec.LEVEL, command, done);
+    }
+
+    /// Proposes a command that this node issues as leader. It is not forwarded.
+    void propose(ByteBuffer command, Consumer<AppendOutcome> done) {
+        commands.propose(PartitionCommandCodec.LEVEL, command, done);
+    }
+
+    private static final class FailureMapper implements FailureReplyFactory<AppendOutcome> {
+
+        @Override
+        public AppendOutcome rejected(ProposalOutcome.Rejected rejected) {
+            return new Rejected(
+                    rejected.reason() == ProposalOutcome.Reason.NOT_LEADER ? Reason.NOT_LEADER : Reason.BUSY,
+                    rejected.message());
+        }
+
+        @Override
+        public AppendOutcome unknown(String message) {
+            return new Unknown(message);
+        }
+    }
+}

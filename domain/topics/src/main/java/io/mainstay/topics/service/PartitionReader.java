@@ -1,0 +1,195 @@
+package io.mainstay.topics.service;
+
+import io.mainstay.kernel.group.PayloadStore;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.ReadOutcome;
+import io.mainstay.topics.api.ReadOutcome.AbortedTransaction;
+import io.mainstay.topics.api.ReadOutcome.Corrupt;
+import io.mainstay.topics.api.ReadOutcome.Found;
+import io.mainstay.topics.api.ReadOutcome.NoPartition;
+import io.mainstay.topics.api.ReadOutcome.OutOfRange;
+import io.mainstay.topics.api.StoredRecords;
+import io.mainstay.topics.rules.BatchRules;
+import io.mainstay.topics.view.BatchLocation;
+import io.mainstay.topics.view.PartitionView;
+import io.mainstay.platform.WorkerPool;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Reads records from partitions: cached records on the calling thread, all others on a worker
+/// thread that may block.
+final class PartitionReader {
+
+    /// One buffer per reader thread; it holds any small batch, or one chunk of a large one.
+    private static final ThreadLocal<ByteBuffer> SCRATCH =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(1 << 20));
+
+    /// One thread each. All partitions of a raft group use the same thread, so the next read can
+    /// reuse its read-ahead data.
+    private final List<WorkerPool> workers;
+
+    private final ReadFailureLogger failures;
+
+    PartitionReader(List<WorkerPool> workers, ReadFailureLogger failures) {
+        this.workers = workers;
+        this.failures = failures;
+    }
+
+    private void readAsync(
+            PartitionRaftGroup group,
+            PartitionView view,
+            Consumer<Exception> failed,
+            Consumer<ReadOutcome> done,
+            DiskRead diskRead) {
+        workers.get(group.group().id() % workers.size())
+                .submit(() -> done.accept(readWithRetry(group, view, failed, diskRead)));
+    }
+
+    static PartitionOffsets offsetsOf(PartitionView view, int leaderEpoch) {
+        return new PartitionOffsets(
+                view.start(), view.end(), view.stableEnd(), leaderEpoch, view.bytes());
+    }
+
+    /// See [TopicStore#read].
+    void read(PartitionRaftGroup group, TopicStore.ReadRequest read, Consumer<ReadOutcome> done) {
+        long offset = read.offset();
+        int maxBytes = read.maxBytes();
+        boolean committedOnly = read.committedOnly();
+        PartitionView view = group.machine().partition(read.topic().partitionId(read.partition()));
+        if (view == null) {
+            done.accept(new NoPartition());
+            return;
+        }
+        PartitionOffsets offsets = offsetsOf(view, group.leaderEpoch());
+        if (offset < view.start() || offset > view.end()) {
+            done.accept(new OutOfRange(offsets));
+            return;
+        }
+        long end = committedOnly ? view.stableEnd() : view.end();
+        if (offset >= end) {
+            done.accept(new Found(offsets, StoredRecords.NONE, List.of()));
+            return;
+        }
+        PayloadStore payloads = group.group().payloads();
+        if (view.isIndexedInHeap(offset)) {
+            List<BatchLocation> locations = splitAtLargeBatch(view.batches(offset, end, maxBytes));
+            List<ByteBuffer> cached = cachedPrefix(payloads, locations);
+            if (!cached.isEmpty()) {
+                StoredRecords records = StoredBatches.of(view, locations, cached);
+                done.accept(found(view, offsets, offset, records, committedOnly));
+                return;
+            }
+        }
+        readAsync(
+                group,
+                view,
+                cause -> failures.onFailure(read.topic(), read.partition(), cause),
+                done,
+                snapshot -> {
+                    List<BatchLocation> locations = splitAtLargeBatch(snapshot.batches(offset, end, maxBytes));
+                    StoredRecords records =
+                            read.forClient() && !isLarge(locations)
+                                    ? LazyBatches.read(snapshot, locations, payloads, SCRATCH.get())
+                                    : readEagerly(snapshot, locations, payloads);
+                    return found(snapshot, offsets, offset, records, committedOnly);
+                });
+    }
+
+    private interface DiskRead {
+        ReadOutcome read(PartitionView snapshot) throws IOException;
+    }
+
+    /// A read may fail without corruption, because its records were removed meanwhile. After a
+    /// truncation the offset is out of range; after a compaction the read is retried on the
+    /// rewritten records.
+    private static ReadOutcome readWithRetry(
+            PartitionRaftGroup group, PartitionView view, Consumer<Exception> failed, DiskRead diskRead) {
+        PartitionView snapshot = view;
+        while (true) {
+            try {
+                return diskRead.read(snapshot);
+            } catch (IOException | RuntimeException e) {
+                PartitionView current = group.machine().partition(view.id());
+                if (current == null) {
+                    return new NoPartition();
+                }
+                if (current.start() != snapshot.start()) {
+                    return new OutOfRange(offsetsOf(current, group.leaderEpoch()));
+                }
+                if (current.compaction().end() == snapshot.compaction().end()) {
+                    failed.accept(e);
+                    return new Corrupt(String.valueOf(e.getMessage()));
+                }
+                snapshot = current;
+            }
+        }
+    }
+
+    private static ReadOutcome found(
+            PartitionView view,
+            PartitionOffsets offsets,
+            long offset,
+            StoredRecords records,
+            boolean committedOnly) {
+        List<AbortedTransaction> aborted = List.of();
+        if (committedOnly && records.bytes() > 0 && !view.aborted().isEmpty()) {
+            aborted =
+                    view.abortedBetween(offset, records.nextOffset()).stream()
+                            .map(transaction -> new AbortedTransaction(transaction.producerId(), transaction.firstOffset()))
+                            .toList();
+        }
+        return new Found(offsets, records, aborted);
+    }
+
+    /// A large batch is always read alone. Returns the first batch if it is large, otherwise the
+    /// batches before the first large one.
+    private static List<BatchLocation> splitAtLargeBatch(List<BatchLocation> locations) {
+        for (int i = 0; i < locations.size(); i++) {
+            if (locations.get(i).bytes() > BatchRules.MAX_SMALL_BYTES) {
+                return locations.subList(0, Math.max(1, i));
+            }
+        }
+        return locations;
+    }
+
+    private static boolean isLarge(List<BatchLocation> locations) {
+        return !locations.isEmpty() && locations.getFirst().bytes() > BatchRules.MAX_SMALL_BYTES;
+    }
+
+    /// Returns the leading batches that are cached in memory.
+    private static List<ByteBuffer> cachedPrefix(PayloadStore payloads, List<BatchLocation> locations) {
+        List<ByteBuffer> found = new ArrayList<>(locations.size());
+        for (BatchLocation location : locations) {
+            @Nullable ByteBuffer payload = payloads.cached(location.address(), location.bytes());
+            if (payload == null) {
+                break;
+            }
+            found.add(payload);
+        }
+        return found;
+    }
+
+    private static StoredRecords readEagerly(PartitionView view, List<BatchLocation> locations, PayloadStore payloads)
+            throws IOException {
+        if (locations.isEmpty()) {
+            // Compaction removed all records in this range.
+            return StoredRecords.NONE;
+        }
+        if (isLarge(locations)) {
+            BatchLocation location = locations.getFirst();
+            return LargeBatch.read(location, view.epochOf(location.baseOffset()), payloads, SCRATCH.get());
+        }
+        List<ByteBuffer> found = new ArrayList<>(locations.size());
+        for (BatchLocation location : locations) {
+            found.add(payloads.read(location.address(), location.bytes()));
+        }
+        return StoredBatches.of(view, locations, found);
+    }
+}

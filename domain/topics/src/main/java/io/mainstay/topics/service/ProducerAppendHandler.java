@@ -1,0 +1,241 @@
+package io.mainstay.topics.service;
+
+import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendOutcome.Reason;
+import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.topics.api.ProducerTransactions;
+import io.mainstay.topics.api.ProducerTransactions.Outcome;
+import io.mainstay.topics.api.ProducerTransactions.Producer;
+import io.mainstay.topics.api.TransactionalWrite;
+import io.mainstay.topics.command.BatchHeader;
+import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
+import io.mainstay.topics.coordinator.TransactionStateStore;
+import io.mainstay.topics.view.ProducerTransactionView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/// Admits the batches of idempotent and transactional producers at the partition's leader.
+///
+/// **Transactions.** The first batch of a transaction in a partition is verified against the
+/// transaction's state, which another node may lead. Later batches wait behind it, in order. The
+/// local state may be stale, so each batch carries its transaction's number, and the partition
+/// rejects it if that transaction has ended.
+///
+/// **First batches.** If a producer's first batch fails and the next one is stored, every retry of
+/// the first is out of order. A partition therefore rejects an unknown producer that does not start
+/// at sequence 0, with a retriable error. Producers retry their oldest batch first. If the same
+/// batch arrives again, none is missing: the partition has expired the producer's state, and
+/// accepts the batch.
+///
+/// Thread-safe.
+final class ProducerAppendHandler {
+
+    private static final int MAX_REJECTED_STARTS = 10_000;
+
+    /// The arguments of a [CheckedAppend].
+    record Checks(long transaction, SequenceCheck sequence) {}
+
+    /// Appends a batch to its partition.
+    interface Writer {
+        /// @param checks `null` for a batch without a producer, and below format level 5
+        void write(ByteBuffer batch, @Nullable Checks checks, Consumer<AppendOutcome> done);
+    }
+
+    private record Key(Producer producer, long partition) {}
+
+    private record Pending(
+            Key key,
+            ByteBuffer batch,
+            @Nullable TransactionalWrite transaction,
+            Writer writer,
+            Consumer<AppendOutcome> done) {
+
+        Pending copied() {
+            ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+            return new Pending(key, copy, transaction, writer, done);
+        }
+    }
+
+    private final TransactionStateStore transactions;
+
+    /// Batches queued behind one that is being verified. Guarded by itself.
+    private final Map<Key, Deque<Pending>> waiting = new HashMap<>();
+
+    /// The lowest sequence number seen from each producer that a partition has rejected as unknown.
+    private final Map<Key, Integer> rejectedStarts = new ConcurrentHashMap<>();
+
+    ProducerAppendHandler(TransactionStateStore transactions) {
+        this.transactions = transactions;
+    }
+
+    /// Records a batch's sequence number before any check can reject it, so that a later batch is
+    /// not mistaken for the oldest.
+    ///
+    /// @param batch not validated yet
+    void onArrival(long partition, ByteBuffer batch) {
+        if (!rejectedStarts.isEmpty() && batch.remaining() >= BatchHeader.BYTES) {
+            BatchHeader header = BatchHeader.read(batch);
+            Key key = new Key(new Producer(header.producerId(), header.producerEpoch()), partition);
+            rejectedStarts.computeIfPresent(
+                    key, (_, lowest) -> Math.min(lowest, header.sequence()));
+        }
+    }
+
+    /// @param batch copied if it has to wait
+    /// @param transaction `null` if the request has no transactional id
+    void append(
+            long partition,
+            ByteBuffer batch,
+            @Nullable TransactionalWrite transaction,
+            Writer writer,
+            Consumer<AppendOutcome> done) {
+        BatchHeader header = BatchHeader.read(batch);
+        if (!header.hasProducer() && !header.isTransactional()) {
+            writer.write(batch, null, done);
+            return;
+        }
+        Key key = new Key(new Producer(header.producerId(), header.producerEpoch()), partition);
+        if (!header.isTransactional()) {
+            write(new Pending(key, batch, null, writer, done), 0);
+        } else if (transaction == null) {
+            done.accept(
+                    new Rejected(
+                            Reason.NO_TRANSACTION,
+                            "The batch is transactional, but has no transactional id"));
+        } else {
+            admit(new Pending(key, batch, transaction, writer, done), transaction);
+        }
+    }
+
+    private void admit(Pending pending, TransactionalWrite transaction) {
+        ProducerTransactionView local = transactions.local(transaction.transactionalId());
+        boolean isVerified =
+                local != null && check(local, pending.key) instanceof ProducerTransactions.Done;
+        synchronized (waiting) {
+            Deque<Pending> earlier = waiting.get(pending.key);
+            if (earlier != null) {
+                earlier.add(pending.copied());
+                return;
+            }
+            if (!isVerified) {
+                waiting.put(pending.key, new ArrayDeque<>(List.of(pending.copied())));
+            }
+        }
+        if (local != null && isVerified) {
+            write(pending, local.number());
+        } else {
+            verify(pending.key, transaction);
+        }
+    }
+
+    private static Outcome check(@Nullable ProducerTransactionView state, Key key) {
+        return TransactionStateStore.check(state, key.producer, List.of(key.partition), List.of());
+    }
+
+    private void verify(Key key, TransactionalWrite transaction) {
+        var unused =
+                transactions
+                        .verify(transaction, key.producer, List.of(key.partition), List.of())
+                        .thenAccept(outcome -> release(key, transaction, outcome));
+    }
+
+    /// All waiting batches share the outcome: a batch must not overtake one that failed.
+    private void release(Key key, TransactionalWrite transaction, Outcome verified) {
+        ProducerTransactionView local = transactions.local(transaction.transactionalId());
+        Outcome outcome =
+                verified instanceof ProducerTransactions.Done ? check(local, key) : verified;
+        for (Pending next = poll(key); next != null; next = poll(key)) {
+            if (outcome instanceof ProducerTransactions.Rejected rejected) {
+                next.done.accept(rejection(rejected.reason()));
+            } else if (local != null && transaction.equals(next.transaction)) {
+                write(next, local.number());
+            } else {
+                next.done.accept(rejection(ProducerTransactions.Reason.UNAVAILABLE));
+            }
+        }
+    }
+
+    private @Nullable Pending poll(Key key) {
+        synchronized (waiting) {
+            Deque<Pending> queue = waiting.get(key);
+            Pending next = queue == null ? null : queue.poll();
+            if (next == null) {
+                waiting.remove(key);
+            }
+            return next;
+        }
+    }
+
+    private static Rejected rejection(ProducerTransactions.Reason reason) {
+        return switch (reason) {
+            case FENCED ->
+                    new Rejected(
+                            Reason.PRODUCER_FENCED,
+                            "The producer is fenced, or its transaction has ended or timed out");
+            case UNKNOWN_PRODUCER ->
+                    new Rejected(
+                            Reason.UNKNOWN_PRODUCER,
+                            "The producer id does not belong to the transactional id");
+            case WRONG_STATE ->
+                    new Rejected(
+                            Reason.NO_TRANSACTION,
+                            "The partition was not added to the transaction");
+            case BUSY ->
+                    new Rejected(
+                            Reason.CONCURRENT_TRANSACTION,
+                            "The previous transaction is being completed");
+            case NOT_COORDINATOR, UNAVAILABLE ->
+                    new Rejected(Reason.BUSY, "The transaction cannot be verified now");
+        };
+    }
+
+    private void write(Pending pending, long transaction) {
+        if (!transactions.supportsNumberedTransactions()) {
+            pending.writer.write(pending.batch, null, pending.done);
+            return;
+        }
+        Key key = pending.key;
+        int sequence = BatchHeader.read(pending.batch).sequence();
+        Integer lowest = rejectedStarts.isEmpty() ? null : rejectedStarts.get(key);
+        // In version 2 of the transaction protocol every transaction starts at sequence 0.
+        boolean startsAtZero = pending.transaction != null && pending.transaction.addsPartition();
+        SequenceCheck check =
+                lowest != null && lowest == sequence
+                        ? SequenceCheck.ANY_START
+                        : SequenceCheck.STRICT;
+        Consumer<AppendOutcome> done = pending.done;
+        pending.writer.write(
+                pending.batch,
+                new Checks(transaction, check),
+                outcome -> {
+                    if (outcome instanceof Rejected(Reason reason, String message, var _)
+                            && reason == Reason.NOT_FIRST_BATCH) {
+                        if (startsAtZero) {
+                            done.accept(new Rejected(Reason.SEQUENCE_GAP, message));
+                            return;
+                        }
+                        onRejectedStart(key, sequence);
+                    } else if (lowest != null && outcome instanceof AppendOutcome.Stored) {
+                        rejectedStarts.remove(key);
+                    }
+                    done.accept(outcome);
+                });
+    }
+
+    private void onRejectedStart(Key key, int sequence) {
+        if (rejectedStarts.size() >= MAX_REJECTED_STARTS) {
+            // Costs each of these producers one more retry.
+            rejectedStarts.clear();
+        }
+        rejectedStarts.merge(key, sequence, Math::min);
+    }
+}

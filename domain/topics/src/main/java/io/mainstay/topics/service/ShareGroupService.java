@@ -1,0 +1,395 @@
+package io.mainstay.topics.service;
+
+import io.mainstay.kernel.group.CommandBatcher;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.topics.api.GroupSetting;
+import io.mainstay.topics.api.GroupSettingStore;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.ReadOutcome;
+import io.mainstay.topics.api.ShareGroupDelivery;
+import io.mainstay.topics.api.ShareGroupPartition;
+import io.mainstay.topics.api.ShareProgress;
+import io.mainstay.topics.api.ShareProgressStore;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.api.TopicsView;
+import io.mainstay.topics.command.ShareCommand;
+import io.mainstay.topics.command.ShareCommand.Kind;
+import io.mainstay.topics.search.AbortedRecords;
+import io.mainstay.topics.share.DeadRecord;
+import io.mainstay.topics.share.AbortedRange;
+import io.mainstay.topics.share.SharePartitionState;
+import io.mainstay.topics.state.SharesMachine;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.Threads;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
+
+/// Implements [ShareGroupDelivery] for the partitions that this node leads, and
+/// [ShareProgressStore]. Acquisitions are kept only in memory. An acknowledgement is written to the
+/// raft log before the response is sent.
+final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShareGroupService.class);
+
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final long MAX_PENDING_BYTES = 16L << 20;
+
+    /// The maximum number of records written to the dead letter topic at a time.
+    private static final int MAX_DEAD_LETTER_BATCH = 500;
+
+    private final Platform platform;
+    private final TopicStore topicStore;
+    private final GroupSettingStore settings;
+    private final Map<Integer, Replica> replicas = new TreeMap<>();
+    private final Map<ShareGroupPartition, LeaderState> leaderStates = new ConcurrentHashMap<>();
+    private final PartitionWatchers watches = new PartitionWatchers();
+    private final DeadLetterWriter deadLetters;
+    private final Threads.Handle ticker;
+
+    /// The local replica of a raft group.
+    private record Replica(SharesMachine machine, CommandBatcher<Boolean> commands) {}
+
+    /// The leader's state of one share-partition in one term. Its monitor guards the records and
+    /// orders their writes to the raft log.
+    ///
+    /// @param writingDeadLetters true while a write to the dead letter topic is in flight
+    private record LeaderState(int term, int epoch, SharePartitionState records, AtomicBoolean writingDeadLetters) {}
+
+    private static final class FailureMapper implements FailureReplyFactory<Boolean> {
+        @Override
+        public Boolean rejected(ProposalOutcome.Rejected rejected) {
+            return false;
+        }
+
+        @Override
+        public Boolean unknown(String message) {
+            return false;
+        }
+    }
+
+    ShareGroupService(
+            Platform platform,
+            RaftGroups hosted,
+            TopicStore topicStore,
+            GroupSettingStore settings,
+            DeadLetterWriter deadLetters,
+            IntFunction<SharesMachine> machines) {
+        this.platform = platform;
+        this.settings = settings;
+        this.deadLetters = deadLetters;
+        this.topicStore = topicStore;
+        for (RaftGroup group : hosted.hosted(GroupKind.QUEUES)) {
+            SharesMachine machine = machines.apply(group.id());
+            machine.listener(watches::notifyChanged);
+            replicas.put(
+                    group.id(),
+                    new Replica(
+                            machine,
+                            new CommandBatcher<>(
+                                    group, MachineId.SHARES, MAX_PENDING_BYTES, new FailureMapper())));
+        }
+        this.ticker = platform.threads().every("mainstay-share-groups", TICK, this::tick);
+    }
+
+    private long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(platform.clock().nanoTime());
+    }
+
+    private @Nullable Replica replicaOf(ShareGroupPartition key) {
+        TopicView topic = topicStore.topics().topic(TopicView.numberOf(key.partition()));
+        int index = TopicView.indexOf(key.partition());
+        return topic == null || !topic.hasPartition(index) ? null : replicas.get(topic.raftGroups().get(index));
+    }
+
+    private CompletableFuture<Boolean> write(
+            Replica member, Kind kind, ShareGroupPartition key, int term, ShareProgress progress) {
+        CompletableFuture<Boolean> applied = new CompletableFuture<>();
+        member.commands.submit(
+                ShareCommand.LEVEL,
+                new ShareCommand(kind, key, term, progress).encode(),
+                kind != Kind.INITIALIZE,
+                applied::complete);
+        return applied;
+    }
+
+    // --- ShareProgressStore ----------------------------------------------------------------------
+
+    @Override
+    public CompletableFuture<Boolean> initialize(ShareGroupPartition key, int epoch, long start) {
+        Replica member = replicaOf(key);
+        return member == null
+                ? CompletableFuture.completedFuture(false)
+                : write(member, Kind.INITIALIZE, key, 0, new ShareProgress(epoch, start, List.of()));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> delete(ShareGroupPartition key) {
+        Replica member = replicaOf(key);
+        // The progress for a deleted topic is removed by tick().
+        return member == null
+                ? CompletableFuture.completedFuture(true)
+                : write(member, Kind.DELETE, key, 0, new ShareProgress(0, 0, List.of()));
+    }
+
+    @Override
+    public @Nullable ShareProgress progress(ShareGroupPartition key) {
+        Replica member = replicaOf(key);
+        return member == null ? null : member.machine.progress(key);
+    }
+
+    // --- ShareGroupDelivery ----------------------------------------------------------------------
+
+    private static ShareGroupPartition key(String group, TopicView topic, int partition) {
+        return new ShareGroupPartition(group, topic.partitionId(partition));
+    }
+
+    /// Returns the records with the group's current settings applied. The caller must hold the
+    /// state's monitor.
+    private SharePartitionState records(ShareGroupPartition key, LeaderState state) {
+        return state.records.configure(
+                lockMs(key.group()),
+                settings.number(key.group(), GroupSetting.SHARE_DELIVERY_LIMIT),
+                deadLetters.isEnabled(key.group()));
+    }
+
+    @Override
+    public int lockMs(String group) {
+        return settings.number(group, GroupSetting.SHARE_LOCK_MS);
+    }
+
+    @Override
+    public boolean isReadCommitted(String group) {
+        return settings.value(group, GroupSetting.SHARE_ISOLATION).equals("read_committed");
+    }
+
+    /// Returns `null` if another node leads the partition, or the group does not consume it.
+    private @Nullable LeaderState loadState(ShareGroupPartition key, TopicView topic, int partition) {
+        PartitionOffsets offsets = topicStore.leaderOffsets(topic, partition);
+        Replica member = replicaOf(key);
+        ShareProgress stored = member == null ? null : member.machine.progress(key);
+        if (offsets == null || member == null || stored == null) {
+            return null;
+        }
+        LeaderState cached = leaderStates.get(key);
+        if (cached != null && cached.term == offsets.leaderEpoch() && cached.epoch == stored.epoch()) {
+            return cached;
+        }
+        boolean isFirstRead = stored.start() == ShareProgress.UNKNOWN;
+        ShareProgress from =
+                isFirstRead
+                        ? new ShareProgress(stored.epoch(), initialOffset(key.group(), offsets), List.of())
+                        : stored;
+        LeaderState created =
+                new LeaderState(
+                        offsets.leaderEpoch(),
+                        stored.epoch(),
+                        new SharePartitionState(from),
+                        new AtomicBoolean());
+        boolean installed =
+                cached == null
+                        ? leaderStates.putIfAbsent(key, created) == null
+                        : leaderStates.replace(key, cached, created);
+        if (installed && isFirstRead) {
+            // Stores the start offset, so that the next leader starts at the same record.
+            write(member, Kind.UPDATE, key, created.term, from)
+                    .thenAccept(applied -> evictIfFailed(applied, key, created));
+        }
+        return installed ? created : leaderStates.get(key);
+    }
+
+    private long initialOffset(String group, PartitionOffsets offsets) {
+        return settings.value(group, GroupSetting.SHARE_RESET).equals("earliest")
+                ? offsets.start()
+                : offsets.end();
+    }
+
+    /// Discards the in-memory state if a write may have failed, so that it is reloaded from the
+    /// state machine.
+    private void evictIfFailed(boolean applied, ShareGroupPartition key, LeaderState state) {
+        if (!applied) {
+            leaderStates.remove(key, state);
+            watches.notifyChanged(key.partition());
+        }
+    }
+
+    @Override
+    public long nextFetchOffset(String group, TopicView topic, int partition) {
+        LeaderState state = loadState(key(group, topic, partition), topic, partition);
+        PartitionOffsets offsets = topicStore.leaderOffsets(topic, partition);
+        if (state == null || offsets == null) {
+            return -1;
+        }
+        synchronized (state) {
+            long next = records(key(group, topic, partition), state).nextFetchOffset(offsets.start());
+            long end = isReadCommitted(group) ? offsets.stableEnd() : offsets.end();
+            return next < end ? next : -1;
+        }
+    }
+
+    @Override
+    public List<AcquiredRange> acquire(
+            String group,
+            TopicView topic,
+            int partition,
+            String member,
+            long from,
+            ReadOutcome.Found found,
+            int maxRecords) {
+        LeaderState state = loadState(key(group, topic, partition), topic, partition);
+        if (state == null) {
+            return List.of();
+        }
+        List<AbortedRange> aborted = AbortedRecords.find(found.records(), found.aborted());
+        long to = found.records().nextOffset();
+        synchronized (state) {
+            return records(key(group, topic, partition), state)
+                    .acquire(member, from, to, aborted, maxRecords, nowMs());
+        }
+    }
+
+    @Override
+    public CompletableFuture<AckResult> acknowledge(
+            String group, TopicView topic, int partition, String member, List<AckBatch> acks) {
+        ShareGroupPartition key = key(group, topic, partition);
+        LeaderState state = loadState(key, topic, partition);
+        Replica replica = replicaOf(key);
+        if (state == null || replica == null) {
+            return CompletableFuture.completedFuture(AckResult.LEADER_CHANGED);
+        }
+        CompletableFuture<Boolean> applied;
+        synchronized (state) {
+            if (!records(key, state).acknowledge(member, acks, nowMs())) {
+                return CompletableFuture.completedFuture(AckResult.NOT_ACQUIRED);
+            }
+            applied = write(replica, Kind.UPDATE, key, state.term, state.records.progress());
+        }
+        return applied.thenApply(
+                done -> {
+                    evictIfFailed(done, key, state);
+                    if (done) {
+                        writeDeadLetters(key, state);
+                    }
+                    return done ? AckResult.DONE : AckResult.LEADER_CHANGED;
+                });
+    }
+
+    /// Writes dead records to the dead letter topic, one batch at a time. After a failure the rest
+    /// waits for the next tick.
+    private void writeDeadLetters(ShareGroupPartition key, LeaderState state) {
+        TopicView topic = topicStore.topics().topic(TopicView.numberOf(key.partition()));
+        if (topic == null || leaderStates.get(key) != state || !state.writingDeadLetters.compareAndSet(false, true)) {
+            return;
+        }
+        List<DeadRecord> dead;
+        synchronized (state) {
+            dead = state.records.deadRecords(MAX_DEAD_LETTER_BATCH);
+        }
+        if (dead.isEmpty()) {
+            state.writingDeadLetters.set(false);
+            return;
+        }
+        CompletableFuture.completedFuture(dead)
+                .thenCompose(each -> deadLetters.write(key, topic, each))
+                .whenComplete(
+                        (written, failure) -> {
+                            if (failure != null) {
+                                LOG.error("Cannot write dead letters of {}", key, failure);
+                            }
+                            if (failure == null && written > 0) {
+                                onDeadLettersWritten(key, state, dead.subList(0, written));
+                            }
+                            state.writingDeadLetters.set(false);
+                            if (failure == null && written > 0) {
+                                writeDeadLetters(key, state);
+                            }
+                        });
+    }
+
+    private void onDeadLettersWritten(ShareGroupPartition key, LeaderState state, List<DeadRecord> written) {
+        Replica replica = replicaOf(key);
+        if (replica != null) {
+            CompletableFuture<Boolean> applied;
+            synchronized (state) {
+                records(key, state).onDeadLettered(written);
+                applied = write(replica, Kind.UPDATE, key, state.term, state.records.progress());
+            }
+            applied.thenAccept(done -> evictIfFailed(done, key, state));
+        }
+    }
+
+    @Override
+    public void release(String group, String member) {
+        leaderStates.forEach(
+                (key, state) -> {
+                    if (key.group().equals(group) && releaseAcquired(key, state, member)) {
+                        watches.notifyChanged(key.partition());
+                        writeDeadLetters(key, state);
+                    }
+                });
+    }
+
+    private boolean releaseAcquired(ShareGroupPartition key, LeaderState state, String member) {
+        synchronized (state) {
+            return records(key, state).release(member);
+        }
+    }
+
+    private boolean expireLocks(ShareGroupPartition key, LeaderState state) {
+        synchronized (state) {
+            return records(key, state).expire(nowMs());
+        }
+    }
+
+    @Override
+    public AutoCloseable watch(List<Long> partitions, Runnable onAvailable) {
+        return watches.add(partitions, onAvailable);
+    }
+
+    private void tick() {
+        TopicsView topics = topicStore.topics();
+        leaderStates.forEach(
+                (key, state) -> {
+                    TopicView topic = topics.topic(TopicView.numberOf(key.partition()));
+                    if (topic == null
+                            || topicStore.leaderOffsets(topic, TopicView.indexOf(key.partition())) == null) {
+                        leaderStates.remove(key, state);
+                        return;
+                    }
+                    if (expireLocks(key, state)) {
+                        watches.notifyChanged(key.partition());
+                    }
+                    writeDeadLetters(key, state);
+                });
+        for (Replica member : replicas.values()) {
+            for (ShareGroupPartition key : member.machine.all().keySet()) {
+                int topic = TopicView.numberOf(key.partition());
+                if (topics.topic(topic) == null && topics.wasCreated(topic)) {
+                    write(member, Kind.DELETE, key, 0, new ShareProgress(0, 0, List.of()));
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        ticker.close();
+    }
+}

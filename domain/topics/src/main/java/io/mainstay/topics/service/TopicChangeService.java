@@ -1,0 +1,167 @@
+package io.mainstay.topics.service;
+
+import io.mainstay.kernel.group.CommandBatcher;
+import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.topics.api.ArrivalMark;
+import io.mainstay.topics.api.ReplicationStatus;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.command.TopicMetadataCommand;
+import io.mainstay.topics.command.TopicMetadataCommandCodec;
+import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
+import io.mainstay.topics.coordinator.TransactionCoordinator;
+import io.mainstay.topics.rules.TopicRules;
+import io.mainstay.topics.state.TopicsMachine;
+import io.mainstay.platform.Platform;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+
+/// Validates topic changes, and proposes them to `meta` in the newest format that all nodes can
+/// read. Thread-safe.
+final class TopicChangeService {
+
+    /// The limit for changes that are waiting to be written to `meta`.
+    private static final long MAX_PENDING_BYTES = 16L << 20;
+
+    private final Platform platform;
+    private final TopicsMachine topics;
+    private final IntSupplier formatLevel;
+    private final PartitionReconciler reconciler;
+    private final ReplicationStatus replicas;
+    private final CommandBatcher<TopicChangeOutcome> changes;
+
+    TopicChangeService(
+            Platform platform,
+            RaftGroup meta,
+            TopicsMachine topics,
+            IntSupplier formatLevel,
+            PartitionReconciler reconciler,
+            ReplicationStatus replicas) {
+        this.platform = platform;
+        this.topics = topics;
+        this.formatLevel = formatLevel;
+        this.reconciler = reconciler;
+        this.replicas = replicas;
+        this.changes =
+                new CommandBatcher<>(meta, MachineId.TOPICS, MAX_PENDING_BYTES, new FailureMapper());
+    }
+
+    CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change) {
+        TopicChangeOutcome rejected = validate(change);
+        return CompletableFuture.completedFuture(
+                rejected == null ? topics.dryRun(command(change)) : rejected);
+    }
+
+    private boolean isLegacyCluster() {
+        return formatLevel.getAsInt() < FormatLevel.V0_3;
+    }
+
+    private @Nullable TopicChangeOutcome validate(TopicChange change) {
+        TopicChangeOutcome internal = validateInternalTopic(change);
+        return internal != null
+                ? internal
+                : TopicRules.validate(change, topics.view().topic(change.name()), isLegacyCluster());
+    }
+
+    /// The partitions of the internal topics map groups and transactional ids to their state.
+    private static @Nullable TopicChangeOutcome validateInternalTopic(TopicChange change) {
+        String name = change.name();
+        if (!name.equals(ConsumerGroupCoordinator.TOPIC) && !name.equals(TransactionCoordinator.TOPIC)) {
+            return null;
+        }
+        String maxBytes = TopicSetting.MAX_MESSAGE_BYTES.key();
+        return switch (change) {
+            case TopicChange.Create create when create.partitions() == ConsumerGroupCoordinator.PARTITIONS ->
+                    null;
+            case TopicChange.Configure configure ->
+                    configure.settings().get(maxBytes) == null
+                            ? null
+                            : new TopicChangeOutcome.Rejected(
+                                    TopicChangeOutcome.Reason.BAD_SETTING,
+                                    "%s cannot be changed for the internal topic '%s'"
+                                            .formatted(maxBytes, name));
+            case TopicChange.Create _, TopicChange.Delete _, TopicChange.Grow _ ->
+                    new TopicChangeOutcome.Rejected(
+                            TopicChangeOutcome.Reason.BAD_NAME,
+                            "Topic '%s' is internal: it cannot be created, deleted or given more partitions"
+                                    .formatted(name));
+        };
+    }
+
+    private TopicMetadataCommand command(TopicChange change) {
+        TopicChange canonical = TopicRules.canonical(change);
+        return isLegacyCluster()
+                ? new TopicMetadataCommand.LegacyChange(newId(), canonical)
+                : new TopicMetadataCommand.Change(newId(), canonical);
+    }
+
+    /// Marks let retention free disk space, so they are written even when the disk is full.
+    void storeMarks(TopicView topic, Map<Integer, ArrivalMark> marks) {
+        if (!isLegacyCluster()) {
+            TopicMetadataCommand command = new TopicMetadataCommand.MarkArrivals(topic.id(), topic.name(), marks);
+            changes.submit(
+                    TopicMetadataCommandCodec.level(command),
+                    TopicMetadataCommandCodec.encode(command),
+                    true,
+                    _ -> {});
+        }
+    }
+
+    CompletableFuture<TopicChangeOutcome> change(TopicChange change) {
+        TopicChangeOutcome rejected = validate(change);
+        if (rejected != null) {
+            return CompletableFuture.completedFuture(rejected);
+        }
+        CompletableFuture<TopicChangeOutcome> result = new CompletableFuture<>();
+        TopicMetadataCommand command = command(change);
+        changes.submit(
+                TopicMetadataCommandCodec.level(command),
+                TopicMetadataCommandCodec.encode(command),
+                change instanceof TopicChange.Delete,
+                outcome -> {
+                    if (outcome instanceof TopicChangeOutcome.Done(TopicView topic)
+                            && !(change instanceof TopicChange.Delete)) {
+                        TopicSettingWarnings.log(topic, replicas.replicas(topic, 0).size());
+                    }
+                    result.complete(outcome);
+                });
+        return result.thenCompose(
+                outcome ->
+                        outcome instanceof TopicChangeOutcome.Done(TopicView topic)
+                                        && !(change instanceof TopicChange.Delete)
+                                ? reconciler.open(topic).thenApply(open -> outcome)
+                                : CompletableFuture.completedFuture(outcome));
+    }
+
+    /// Generates a random version 4 UUID (RFC 9562), so that it never equals one of Kafka's
+    /// reserved ids.
+    private UUID newId() {
+        long high = platform.random().nextLong() & ~0xF000L | 0x4000L;
+        long low = platform.random().nextLong() & ~(3L << 62) | 1L << 63;
+        return new UUID(high, low);
+    }
+
+    private static final class FailureMapper implements FailureReplyFactory<TopicChangeOutcome> {
+
+        @Override
+        public TopicChangeOutcome rejected(ProposalOutcome.Rejected rejected) {
+            return new TopicChangeOutcome.Rejected(TopicChangeOutcome.Reason.UNAVAILABLE, rejected.message());
+        }
+
+        @Override
+        public TopicChangeOutcome unknown(String message) {
+            return new TopicChangeOutcome.Unknown(message);
+        }
+    }
+}

@@ -1,0 +1,593 @@
+package io.mainstay.topics.service;
+
+import io.mainstay.common.Check;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendOutcome.Reason;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.ReadOutcome;
+import io.mainstay.topics.api.RecordSearch;
+import io.mainstay.topics.api.ReplicationStatus;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.api.TopicsView;
+import io.mainstay.topics.api.TransactionalWrite;
+import io.mainstay.topics.batch.BatchPolicy;
+import io.mainstay.topics.batch.BatchValidator;
+import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
+import io.mainstay.topics.command.PartitionCommandCodec;
+import io.mainstay.topics.coordinator.TransactionStateStore;
+import io.mainstay.topics.rules.BatchRules;
+import io.mainstay.topics.search.RecordSearcher;
+import io.mainstay.topics.search.TimestampSearch;
+import io.mainstay.topics.service.ProducerAppendHandler.Checks;
+import io.mainstay.topics.state.PartitionsMachine;
+import io.mainstay.topics.state.TopicsMachine;
+import io.mainstay.topics.view.BatchLocation;
+import io.mainstay.topics.view.PartitionView;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.Threads;
+import io.mainstay.platform.WorkerPool;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
+
+/// Implements [TopicStore] on this node's state machines.
+public final class TopicStoreService implements TopicStore, AutoCloseable {
+
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final Duration RETENTION_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration COMPACTION_INTERVAL = Duration.ofSeconds(5);
+    private static final int READERS = 2;
+
+    /// A codec thread may hold a batch of the largest size twice.
+    private static final long HEAP_BYTES_PER_CODEC_THREAD = 256 << 20;
+
+    /// At least two, so that one expensive partition does not block all others.
+    private static final int CODEC_THREADS =
+            Math.clamp(
+                    Math.min(
+                            Runtime.getRuntime().availableProcessors() / 2,
+                            Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CODEC_THREAD),
+                    2,
+                    8);
+
+    private final Platform platform;
+    private final int node;
+    private final TopicsMachine topics;
+    private final WorkerPool codecs;
+    private final BatchValidationQueue validation;
+    private final Function<String, SortedMap<Integer, String>> remoteEndpoints;
+    private final ReplicaTracker replicas;
+    private final TopicChangeService changes;
+    private final Map<Integer, PartitionRaftGroup> groups = new TreeMap<>();
+    private final Map<Integer, MinInSyncGuard> guards = new TreeMap<>();
+    private final PartitionWatchers watches = new PartitionWatchers();
+    private final PartitionReconciler reconciler;
+    private final List<WorkerPool> workers = new ArrayList<>();
+    private final PartitionReader reader;
+    private volatile @Nullable ProducerAppendHandler producers;
+    private final Threads.Handle ticker;
+    private final Threads.Handle retention;
+    private final CompactionScheduler compaction;
+    private final Threads.Handle compactionTask;
+
+    /// Serves no requests until [#start] is called. The raft groups must be running.
+    ///
+    /// @param remoteEndpoints see [TopicStore#remoteEndpoints]
+    /// @param machines the state machine of each data raft group with a local replica, by group id
+    TopicStoreService(
+            Platform platform,
+            RaftGroups hosted,
+            TopicsMachine topics,
+            IntSupplier formatLevel,
+            IntFunction<PartitionsMachine> machines,
+            Function<String, SortedMap<Integer, String>> remoteEndpoints,
+            ReplicaTracker replicas) {
+        this.replicas = replicas;
+        this.remoteEndpoints = remoteEndpoints;
+        this.platform = platform;
+        this.node = hosted.nodeId();
+        this.topics = topics;
+        this.codecs = new WorkerPool(platform.threads(), "mainstay-codec", CODEC_THREADS);
+        this.validation = new BatchValidationQueue(codecs::submit, MAX_QUEUED_BYTES);
+        this.reconciler = new PartitionReconciler(groups, topics::view);
+        this.changes =
+                new TopicChangeService(
+                        platform, hosted.meta(), topics, formatLevel, reconciler, replicas);
+        for (int i = 1; i <= READERS; i++) {
+            workers.add(new WorkerPool(platform.threads(), "mainstay-log-reader-" + i, 1));
+        }
+        this.reader = new PartitionReader(workers, new ReadFailureLogger(platform.clock()));
+        for (RaftGroup group : hosted.hosted(GroupKind.QUEUES)) {
+            PartitionsMachine machine = machines.apply(group.id());
+            groups.put(group.id(), new PartitionRaftGroup(group, machine, reconciler::requestReconcile));
+            machine.listener(this::onPartitionChanged);
+            MinInSyncGuard guard = new MinInSyncGuard(group, platform.clock());
+            guards.put(group.id(), guard);
+            group.followerAcks().listen(guard::poll);
+        }
+        this.ticker = platform.threads().every("mainstay-log-timer", TICK, this::tick);
+        this.retention =
+                platform.threads()
+                        .every(
+                                "mainstay-log-retention",
+                                RETENTION_INTERVAL,
+                                new RetentionEnforcer(groups, topics::view, changes::storeMarks)::run);
+        this.compaction = new CompactionScheduler(groups, topics::view);
+        this.compactionTask =
+                platform.threads().every("mainstay-log-compaction", COMPACTION_INTERVAL, compaction::run);
+    }
+
+    private void tick() {
+        reconciler.reconcileIfNeeded();
+        replicas.poll();
+        guards.values().forEach(MinInSyncGuard::poll);
+    }
+
+    /// Subscribes to leadership and topic changes.
+    ///
+    /// @return false if the initial state was not delivered within `timeout`
+    boolean start(RaftGroup meta, Duration timeout) throws InterruptedException {
+        CountDownLatch registered = new CountDownLatch(groups.size() + 1);
+        // Registers on the apply thread, so that no topic change is missed or delivered twice.
+        meta.execute(
+                () -> {
+                    reconciler.onTopicsChanged(topics.view());
+                    topics.onChange(reconciler::onTopicsChanged);
+                    registered.countDown();
+                },
+                () -> {});
+        for (PartitionRaftGroup group : groups.values()) {
+            group.group().addListener(group);
+            // Runs after the listener's initial notification.
+            group.group().execute(registered::countDown, registered::countDown);
+        }
+        return registered.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /// Apply thread.
+    private void onPartitionChanged(long partition) {
+        reconciler.onPartitionChanged(partition);
+        watches.notifyChanged(partition);
+    }
+
+    @Override
+    public TopicsView topics() {
+        return topics.view();
+    }
+
+    @Override
+    public ReplicationStatus replication() {
+        return replicas;
+    }
+
+    @Override
+    public int nodeId() {
+        return node;
+    }
+
+    @Override
+    public CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change) {
+        return changes.dryRun(change);
+    }
+
+    @Override
+    public CompletableFuture<TopicChangeOutcome> change(TopicChange change) {
+        return changes.change(change);
+    }
+
+    /// Must be called before the first [#append].
+    void setTransactionStore(TransactionStateStore transactionStore) {
+        producers = new ProducerAppendHandler(transactionStore);
+    }
+
+    /// Writes a transaction marker to a partition, whichever node leads it.
+    ///
+    /// @return whether the marker is durable, or the partition was deleted
+    CompletableFuture<Boolean> endTransaction(
+            long partition, long transaction, boolean commit, ByteBuffer marker) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        TopicsView now = topics.view();
+        TopicView topic = now.topic(TopicView.numberOf(partition));
+        if (topic == null) {
+            done.complete(now.wasCreated(TopicView.numberOf(partition)));
+            return done;
+        }
+        PartitionRaftGroup group = localGroup(topic, TopicView.indexOf(partition));
+        Leadership leadership = group == null ? null : group.leadership();
+        if (group == null || leadership == null) {
+            done.complete(false);
+            return done;
+        }
+        ByteBuffer command =
+                PartitionCommandCodec.append(
+                        partition,
+                        leadership.epoch(),
+                        commit ? TransactionEnd.COMMIT : TransactionEnd.ABORT,
+                        marker);
+        // A producer that was fenced meanwhile has no transaction in the partition.
+        group.appendMarker(
+                command,
+                transaction,
+                outcome ->
+                        done.complete(
+                                outcome instanceof AppendOutcome.Stored
+                                        || outcome instanceof AppendOutcome.Duplicate
+                                        || (outcome instanceof AppendOutcome.Rejected rejected
+                                                && rejected.reason() == Reason.PRODUCER_FENCED)));
+        return done;
+    }
+
+    /// Runs a slow task, such as decompressing records, on a worker thread.
+    void submit(Runnable task) {
+        workers.getLast().submit(task);
+    }
+
+    private @Nullable PartitionRaftGroup localGroup(TopicView topic, int partition) {
+        return topic.hasPartition(partition) ? groups.get(topic.raftGroups().get(partition)) : null;
+    }
+
+    @Nullable PartitionRaftGroup ledGroup(TopicView topic, int partition) {
+        PartitionRaftGroup group = localGroup(topic, partition);
+        return group == null || !group.isLeader() ? null : group;
+    }
+
+    @Override
+    public @Nullable PartitionOffsets leaderOffsets(TopicView topic, int partition) {
+        PartitionRaftGroup group = ledGroup(topic, partition);
+        PartitionView view =
+                group == null ? null : group.machine().partition(topic.partitionId(partition));
+        return group == null || view == null
+                ? null
+                : PartitionReader.offsetsOf(view, group.leaderEpoch());
+    }
+
+    @Override
+    public @Nullable PartitionOffsets localOffsets(TopicView topic, int partition) {
+        PartitionRaftGroup group = localGroup(topic, partition);
+        PartitionView view =
+                group == null ? null : group.machine().partition(topic.partitionId(partition));
+        return group == null || view == null
+                ? null
+                : PartitionReader.offsetsOf(view, group.leaderEpoch());
+    }
+
+    @Override
+    public @Nullable Leadership leadership(TopicView topic, int partition) {
+        PartitionRaftGroup group = localGroup(topic, partition);
+        return group == null ? null : group.leadership();
+    }
+
+    @Override
+    public SortedMap<Integer, String> remoteEndpoints(String head) {
+        return remoteEndpoints.apply(head);
+    }
+
+    @Override
+    public void append(
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            @Nullable TransactionalWrite transaction,
+            boolean minInSync,
+            Consumer<AppendOutcome> done) {
+        Check.present(producers, "The transaction store is not set")
+                .onArrival(topic.partitionId(partition), batch);
+        Consumer<Consumer<AppendOutcome>> write =
+                then ->
+                        validate(
+                                topic,
+                                partition,
+                                batch,
+                                then,
+                                (valid, stored) ->
+                                        appendValid(topic, partition, valid, transaction, stored));
+        if (ledGroup(topic, partition) == null) {
+            done.accept(notLeaderRejection(topic, partition));
+        } else if (minInSync) {
+            appendWithMinInSync(topic, partition, write, done);
+        } else {
+            write.accept(done);
+        }
+    }
+
+    private void appendWithMinInSync(
+            TopicView topic,
+            int partition,
+            Consumer<Consumer<AppendOutcome>> write,
+            Consumer<AppendOutcome> done) {
+        Check.present(guards.get(topic.raftGroups().get(partition)), "The partition's raft group is not hosted on this node")
+                .append(topic, () -> replicas.inSyncReplicas(topic, partition).size(), write, done);
+    }
+
+    private void appendValid(
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            @Nullable TransactionalWrite transaction,
+            Consumer<AppendOutcome> done) {
+        Check.present(producers, "The transaction store is not set")
+                .append(
+                        topic.partitionId(partition),
+                        batch,
+                        transaction,
+                        (admitted, checks, then) -> write(topic, partition, admitted, checks, then),
+                        done);
+    }
+
+    /// Passes the batch to store to `next`, or the rejection to `done`, on any thread.
+    private void validate(
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            Consumer<AppendOutcome> done,
+            BiConsumer<ByteBuffer, Consumer<AppendOutcome>> next) {
+        int sentBytes = batch.remaining();
+        BatchPolicy policy = BatchPolicy.of(topic);
+        AppendOutcome rejected = BatchRules.validate(batch, policy.maxBatchBytes());
+        if (rejected != null) {
+            done.accept(rejected);
+            return;
+        }
+        validation.submit(
+                topic.partitionId(partition),
+                batch,
+                policy,
+                platform.clock().wallMs(),
+                result -> {
+                    switch (result) {
+                        case BatchValidator.Valid(ByteBuffer valid) ->
+                                next.accept(
+                                        valid, countingGrowth(valid.remaining() - sentBytes, done));
+                        case BatchValidator.Invalid(var rejection) -> done.accept(rejection);
+                    }
+                });
+    }
+
+    private Consumer<AppendOutcome> countingGrowth(int bytes, Consumer<AppendOutcome> done) {
+        if (bytes <= 0) {
+            return done;
+        }
+        validation.onExpanded(bytes);
+        return outcome -> {
+            validation.onExpanded(-bytes);
+            done.accept(outcome);
+        };
+    }
+
+    @Override
+    public void appendOrForward(
+            TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done) {
+        PartitionRaftGroup group = localGroup(topic, partition);
+        Leadership leadership = group == null ? null : group.leadership();
+        if (group == null || leadership == null) {
+            done.accept(notLeaderRejection(topic, partition));
+        } else {
+            appendWithMinInSync(
+                    topic,
+                    partition,
+                    then ->
+                            validate(
+                                    topic,
+                                    partition,
+                                    batch,
+                                    then,
+                                    (valid, stored) ->
+                                            write(
+                                                    group,
+                                                    leadership.epoch(),
+                                                    topic,
+                                                    partition,
+                                                    valid,
+                                                    null,
+                                                    stored)),
+                    done);
+        }
+    }
+
+    private static AppendOutcome.Rejected notLeaderRejection(TopicView topic, int partition) {
+        return topic.hasPartition(partition)
+                ? new AppendOutcome.Rejected(Reason.NOT_LEADER, "This node is not the leader of the partition")
+                : new AppendOutcome.Rejected(Reason.NO_PARTITION, "The partition does not exist");
+    }
+
+    private void write(
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            @Nullable Checks checks,
+            Consumer<AppendOutcome> done) {
+        PartitionRaftGroup group = ledGroup(topic, partition);
+        if (group == null) {
+            done.accept(notLeaderRejection(topic, partition));
+        } else {
+            write(group, group.leaderEpoch(), topic, partition, batch, checks, done);
+        }
+    }
+
+    private static void write(
+            PartitionRaftGroup group,
+            int leaderEpoch,
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            @Nullable Checks checks,
+            Consumer<AppendOutcome> done) {
+        group.append(
+                topic.partitionId(partition),
+                leaderEpoch,
+                batch,
+                topic.setting(TopicSetting.MESSAGE_TIMESTAMP_TYPE).equals("LogAppendTime"),
+                checks,
+                done);
+    }
+
+    @Override
+    public void read(ReadRequest read, Consumer<ReadOutcome> done) {
+        PartitionRaftGroup group = ledGroupOrReject(read.topic(), read.partition(), done);
+        if (group != null) {
+            reader.read(group, read, done);
+        }
+    }
+
+    @Override
+    public void readLocal(ReadRequest read, Consumer<ReadOutcome> done) {
+        PartitionRaftGroup group = localGroup(read.topic(), read.partition());
+        if (group == null) {
+            done.accept(new ReadOutcome.NoPartition());
+        } else {
+            reader.read(group, read, done);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Optional<TimedOffset>> offsetForTime(
+            TopicView topic, int partition, long timeMs) {
+        PartitionRaftGroup group = localGroup(topic, partition);
+        return group == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : timestampSearch(group, topic.partitionId(partition)).first(timeMs);
+    }
+
+    @Override
+    public CompletableFuture<Optional<TimedOffset>> offsetOfMaxTimestamp(
+            TopicView topic, int partition) {
+        PartitionRaftGroup group = localGroup(topic, partition);
+        return group == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : timestampSearch(group, topic.partitionId(partition)).highest();
+    }
+
+    private TimestampSearch timestampSearch(PartitionRaftGroup group, long partition) {
+        return new TimestampSearch(
+                () -> group.machine().partition(partition),
+                group.group().payloads(),
+                codecs::submit,
+                platform.clock());
+    }
+
+    @Override
+    public long batchTimestamp(TopicView topic, int partition, long offset) {
+        PartitionRaftGroup group = localGroup(topic, partition);
+        PartitionView view =
+                group == null ? null : group.machine().partition(topic.partitionId(partition));
+        if (view == null || offset < view.start() || !view.isIndexedInHeap(offset)) {
+            return -1;
+        }
+        List<BatchLocation> found = view.batches(offset, offset + 1, 1);
+        return found.isEmpty() ? -1 : found.getFirst().maxTimestampMs();
+    }
+
+    @Override
+    public CompletableFuture<RecordSearch.Result> search(RecordSearch search) {
+        TopicView topic = search.topic();
+        RecordSearcher.Source source =
+                new RecordSearcher.Source() {
+                    @Override
+                    public void read(long offset, int maxBytes, Consumer<ReadOutcome> done) {
+                        readLocal(
+                                new ReadRequest(topic, search.partition(), offset, maxBytes, false), done);
+                    }
+
+                    @Override
+                    public CompletableFuture<Long> offsetSince(long timeMs) {
+                        PartitionOffsets offsets = localOffsets(topic, search.partition());
+                        long end = offsets == null ? 0 : offsets.end();
+                        return offsetForTime(topic, search.partition(), timeMs)
+                                .thenApply(found -> found.map(TimedOffset::offset).orElse(end));
+                    }
+                };
+        return new RecordSearcher(source, search, this::submit).start();
+    }
+
+    private @Nullable PartitionRaftGroup ledGroupOrReject(
+            TopicView topic, int partition, Consumer<ReadOutcome> done) {
+        PartitionRaftGroup group = ledGroup(topic, partition);
+        if (group == null) {
+            done.accept(
+                    topic.hasPartition(partition)
+                            ? new ReadOutcome.NotLeader()
+                            : new ReadOutcome.NoPartition());
+        }
+        return group;
+    }
+
+    @Override
+    public void truncate(
+            TopicView topic, int partition, long before, Consumer<AppendOutcome> done) {
+        PartitionRaftGroup group = ledGroup(topic, partition);
+        if (group == null) {
+            done.accept(
+                    new AppendOutcome.Rejected(
+                            Reason.NOT_LEADER, "This node is not the leader of the partition"));
+            return;
+        }
+        group.submit(
+                PartitionCommandCodec.truncate(
+                        topic.partitionId(partition), before < 0 ? Long.MAX_VALUE : before),
+                true,
+                done);
+    }
+
+    @Override
+    public @Nullable EpochEnd endOfEpoch(TopicView topic, int partition, int epoch) {
+        PartitionRaftGroup group = ledGroup(topic, partition);
+        PartitionView view =
+                group == null ? null : group.machine().partition(topic.partitionId(partition));
+        int current = group == null ? -1 : group.leaderEpoch();
+        if (view == null || current < 0) {
+            return null;
+        }
+        long[] found = view.endOfEpoch(epoch, current);
+        return new EpochEnd((int) found[0], found[1]);
+    }
+
+    @Override
+    public int epochAt(TopicView topic, int partition, long offset) {
+        PartitionRaftGroup group = ledGroup(topic, partition);
+        PartitionView view =
+                group == null ? null : group.machine().partition(topic.partitionId(partition));
+        if (group == null || view == null) {
+            return -1;
+        }
+        return offset >= view.end() ? group.leaderEpoch() : view.epochOf(offset);
+    }
+
+    @Override
+    public AutoCloseable watch(Collection<Long> partitions, Runnable onChange) {
+        return watches.add(partitions, onChange);
+    }
+
+    @Override
+    public void close() {
+        ticker.close();
+        retention.close();
+        compaction.stop();
+        compactionTask.close();
+        codecs.close();
+        workers.forEach(WorkerPool::close);
+    }
+}

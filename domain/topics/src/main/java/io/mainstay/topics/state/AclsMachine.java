@@ -1,0 +1,69 @@
+package io.mainstay.topics.state;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.AclSet;
+import io.mainstay.topics.command.AclCommand;
+
+import java.nio.ByteBuffer;
+import java.util.TreeSet;
+
+/// Stores the ACLs in `meta`. A reply is empty on success, otherwise an error message.
+public final class AclsMachine extends SmallSnapshotMachine<AclCommand, String> {
+
+    private final TreeSet<KafkaAcl> acls = new TreeSet<>();
+    private boolean changed;
+    private volatile AclSet view = AclSet.NONE;
+
+    /// Returns the ACLs as of the last published command. Any thread.
+    public AclSet view() {
+        return view;
+    }
+
+    @Override
+    public MachineId id() {
+        return MachineId.ACLS;
+    }
+
+    @Override
+    public AclCommand decode(int version, ByteBuffer command) {
+        return AclCommand.decode(version, command);
+    }
+
+    @Override
+    public Applied<String> apply(long offset, long timeMs, AclCommand command) {
+        TreeSet<KafkaAcl> next = new TreeSet<>(acls);
+        command.removed().forEach(next::remove);
+        next.addAll(command.added());
+        if (next.size() > AclStore.MAX_ACLS) {
+            return Applied.of("Too many ACLs (limit: %d)".formatted(AclStore.MAX_ACLS));
+        }
+        acls.clear();
+        acls.addAll(next);
+        changed = true;
+        return Applied.of("");
+    }
+
+    @Override
+    public void publish(long appliedOffset) {
+        if (changed) {
+            changed = false;
+            view = new AclSet(acls);
+        }
+    }
+
+    @Override
+    void write(FieldWriter out) {
+        AclCommand.write(acls, out);
+    }
+
+    @Override
+    void read(FieldReader in) {
+        acls.clear();
+        acls.addAll(AclCommand.read(in));
+        changed = true;
+    }
+}

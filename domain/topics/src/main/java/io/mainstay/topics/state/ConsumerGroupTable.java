@@ -1,0 +1,130 @@
+package io.mainstay.topics.state;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.topics.command.ConsumerGroupCommand;
+import io.mainstay.topics.command.ConsumerGroupCommand.Entry;
+import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+
+/// The state of one partition of `__consumer_offsets`: the latest value of each key, and the writes
+/// of open transactions, which take effect on commit.
+///
+/// The value with the highest record number wins, regardless of when its transaction ended.
+/// Replaying [#records] is equivalent to replaying every record that was ever written.
+final class ConsumerGroupTable {
+
+    private final TreeMap<byte[], ConsumerGroupRecord> latest = new TreeMap<>(Arrays::compareUnsigned);
+    private final TreeMap<Long, List<ConsumerGroupRecord>> pendingByProducer = new TreeMap<>();
+    private long end;
+
+    long end() {
+        return end;
+    }
+
+    /// @return false if an earlier record is missing
+    boolean add(ConsumerGroupCommand command) {
+        if (command.base() != end) {
+            return false;
+        }
+        if (command.end() != TransactionEnd.NONE) {
+            List<ConsumerGroupRecord> transactionRecords = pendingByProducer.remove(command.producerId());
+            if (transactionRecords != null && command.end() == TransactionEnd.COMMIT) {
+                transactionRecords.forEach(this::put);
+            }
+            end++;
+            return true;
+        }
+        for (Entry entry : command.entries()) {
+            ConsumerGroupRecord record =
+                    new ConsumerGroupRecord(
+                            end++,
+                            command.producerId(),
+                            command.producerEpoch(),
+                            entry.key(),
+                            entry.value());
+            if (record.producerId() >= 0) {
+                pendingByProducer.computeIfAbsent(record.producerId(), id -> new ArrayList<>()).add(record);
+            } else {
+                put(record);
+                if (entry.value() == null && command.deletesPending()) {
+                    pendingByProducer.values()
+                            .forEach(
+                                    pending ->
+                                            pending.removeIf(
+                                                    other -> Arrays.equals(other.key(), entry.key())));
+                }
+            }
+        }
+        return true;
+    }
+
+    private void put(ConsumerGroupRecord record) {
+        ConsumerGroupRecord before = latest.get(record.key());
+        if (before != null && before.number() > record.number()) {
+            return;
+        }
+        if (record.value() == null) {
+            latest.remove(record.key());
+        } else {
+            latest.put(record.key(), record.committed());
+        }
+    }
+
+    /// Returns all committed and pending records, ordered by number.
+    List<ConsumerGroupRecord> records() {
+        List<ConsumerGroupRecord> all = new ArrayList<>(latest.values());
+        pendingByProducer.values().forEach(all::addAll);
+        all.sort(Comparator.comparingLong(ConsumerGroupRecord::number));
+        return all;
+    }
+
+    void write(FieldWriter out) {
+        out.number(end).number(latest.size());
+        latest.values().forEach(record -> write(record, out));
+        out.number(pendingByProducer.size());
+        pendingByProducer.forEach(
+                (producer, records) -> {
+                    out.number(producer).number(records.size());
+                    records.forEach(record -> write(record, out));
+                });
+    }
+
+    private static void write(ConsumerGroupRecord record, FieldWriter out) {
+        out.number(record.number()).number(record.producerEpoch());
+        out.bytes(record.key()).bytesOrNull(record.value());
+    }
+
+    static ConsumerGroupTable read(FieldReader in) {
+        ConsumerGroupTable table = new ConsumerGroupTable();
+        table.end = in.number();
+        for (int left = in.count(4); left > 0; left--) {
+            ConsumerGroupRecord record = read(-1, in);
+            table.latest.put(record.key(), record);
+        }
+        for (int producers = in.count(2); producers > 0; producers--) {
+            long producer = in.number();
+            List<ConsumerGroupRecord> records = new ArrayList<>();
+            for (int left = in.count(4); left > 0; left--) {
+                records.add(read(producer, in));
+            }
+            table.pendingByProducer.put(producer, records);
+        }
+        return table;
+    }
+
+    private static ConsumerGroupRecord read(long producer, FieldReader in) {
+        long number = in.number();
+        short epoch = (short) in.number();
+        byte[] key = in.bytes();
+        byte @Nullable [] value = in.bytesOrNull();
+        return new ConsumerGroupRecord(number, producer, epoch, key, value);
+    }
+}

@@ -1,0 +1,108 @@
+package io.mainstay.topics.state;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.topics.api.GroupSettingStore;
+import io.mainstay.topics.command.GroupSettingCommand;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+
+/// Stores the settings of consumer groups and share groups in `meta`. A reply is empty on success,
+/// otherwise an error message.
+public final class GroupSettingsMachine extends SmallSnapshotMachine<GroupSettingCommand, String> {
+
+    private final TreeMap<String, Map<String, String>> groups = new TreeMap<>();
+    private final TreeMap<String, Map<String, String>> changed = new TreeMap<>();
+    private final Map<String, Map<String, String>> views = new ConcurrentHashMap<>();
+    private @Nullable BiConsumer<String, Map<String, String>> listener;
+
+    /// Returns a group's non-default settings as of the last published command. Any thread.
+    public Map<String, String> overrides(String group) {
+        return views.getOrDefault(group, Map.of());
+    }
+
+    /// Notifies `subscriber` of every group with settings, and then of each change. Apply thread.
+    public void subscribe(BiConsumer<String, Map<String, String>> subscriber) {
+        views.forEach(subscriber);
+        listener = subscriber;
+    }
+
+    @Override
+    public MachineId id() {
+        return MachineId.GROUP_SETTINGS;
+    }
+
+    @Override
+    public GroupSettingCommand decode(int version, ByteBuffer command) {
+        return GroupSettingCommand.decode(version, command);
+    }
+
+    @Override
+    public Applied<String> apply(long offset, long timeMs, GroupSettingCommand command) {
+        Map<String, String> settings =
+                new TreeMap<>(groups.getOrDefault(command.group(), Map.of()));
+        command.changes()
+                .forEach(
+                        (key, value) -> {
+                            if (value == null) {
+                                settings.remove(key);
+                            } else {
+                                settings.put(key, value);
+                            }
+                        });
+        if (!settings.isEmpty()
+                && !groups.containsKey(command.group())
+                && groups.size() >= GroupSettingStore.MAX_GROUPS) {
+            return Applied.of("Too many groups with custom settings (limit: %d)".formatted(GroupSettingStore.MAX_GROUPS));
+        }
+        if (settings.isEmpty()) {
+            groups.remove(command.group());
+        } else {
+            groups.put(command.group(), settings);
+        }
+        changed.put(command.group(), Map.copyOf(settings));
+        return Applied.of("");
+    }
+
+    @Override
+    public void publish(long appliedOffset) {
+        changed.forEach(
+                (group, settings) -> {
+                    if (settings.isEmpty()) {
+                        views.remove(group);
+                    } else {
+                        views.put(group, settings);
+                    }
+                });
+        BiConsumer<String, Map<String, String>> subscriber = listener;
+        if (subscriber != null) {
+            changed.forEach(subscriber);
+        }
+        changed.clear();
+    }
+
+    @Override
+    void write(FieldWriter out) {
+        out.number(groups.size());
+        groups.forEach(
+                (group, settings) ->
+                        new GroupSettingCommand(group, new LinkedHashMap<>(settings)).write(out));
+    }
+
+    @Override
+    void read(FieldReader in) {
+        groups.keySet().forEach(group -> changed.put(group, Map.of()));
+        groups.clear();
+        for (long left = in.number(); left > 0; left--) {
+            apply(0, 0, GroupSettingCommand.read(in));
+        }
+    }
+}

@@ -1,0 +1,273 @@
+package io.mainstay.topics.state;
+
+import io.mainstay.common.Check;
+import io.mainstay.kernel.blocks.BlockStore;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendOutcome.Reason;
+import io.mainstay.topics.api.AppendOutcome.Rejected;
+import io.mainstay.topics.api.AppendOutcome.Stored;
+import io.mainstay.topics.api.PartitionProducers.ActiveProducer;
+import io.mainstay.topics.command.PartitionCommand;
+import io.mainstay.topics.command.PartitionCommand.Append;
+import io.mainstay.topics.command.PartitionCommand.CheckedAppend;
+import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
+import io.mainstay.topics.command.PartitionCommand.Delete;
+import io.mainstay.topics.command.PartitionCommand.Open;
+import io.mainstay.topics.command.PartitionCommand.Rewrite;
+import io.mainstay.topics.command.PartitionCommand.Truncate;
+import io.mainstay.topics.command.PartitionCommandCodec;
+import io.mainstay.topics.view.PartitionView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+
+/// The state machine for the partitions of one raft group. Record batches stay in the journal, in
+/// the group's payload store. Each partition has an index from offsets to payload addresses.
+public final class PartitionsMachine implements StateMachine<PartitionCommand, AppendOutcome> {
+
+    /// The bytes of a raft group's latest entries that stay cached for caught-up consumers.
+    private static final long CACHED_TAIL_BYTES = 1 << 20;
+
+    private static final int SNAPSHOT_VERSION = PartitionState.WITH_TRANSACTION_NUMBERS;
+    private static final Stored DONE = new Stored(-1, -1);
+
+    private final BlockStore store;
+    private final TreeMap<Long, PartitionState> partitions = new TreeMap<>();
+    private final TreeSet<Long> changed = new TreeSet<>();
+    private final Map<Long, PartitionView> views = new ConcurrentHashMap<>();
+    private @Nullable LongConsumer listener;
+
+    /// @param store holds the index blocks of long partitions
+    public PartitionsMachine(BlockStore store) {
+        this.store = store;
+    }
+
+    /// Sets the callback that receives the id of each changed partition, on the apply thread, after
+    /// readers can see the change. Must be set before the raft group starts.
+    public void listener(LongConsumer callback) {
+        listener = callback;
+    }
+
+    /// Returns the published view of a partition; `null` if it is not hosted here. Any thread.
+    public @Nullable PartitionView partition(long id) {
+        return views.get(id);
+    }
+
+    /// Ids of all partitions. Any thread.
+    public List<Long> partitions() {
+        return List.copyOf(views.keySet());
+    }
+
+    /// Returns a partition's active producers; `null` if it is not hosted here. Apply thread.
+    public @Nullable List<ActiveProducer> producers(long id) {
+        PartitionState partition = partitions.get(id);
+        return partition == null ? null : partition.producers();
+    }
+
+    @Override
+    public MachineId id() {
+        return MachineId.LOGS;
+    }
+
+    @Override
+    public PartitionCommand decode(int version, ByteBuffer command) {
+        return decode(version, command, 0);
+    }
+
+    @Override
+    public PartitionCommand decode(int version, ByteBuffer command, long address) {
+        return PartitionCommandCodec.decode(version, command, address);
+    }
+
+    @Override
+    public PartitionCommand decodeWithPayload(int version, ByteBuffer header, long address, int bytes) {
+        return PartitionCommandCodec.decodeWithPayload(version, header, address, bytes);
+    }
+
+    @Override
+    public boolean retainsPayload(PartitionCommand command) {
+        return command instanceof Append
+                || command instanceof CheckedAppend
+                || command instanceof Rewrite;
+    }
+
+    @Override
+    public long payloadsNeededFrom() {
+        long lowest = Long.MAX_VALUE;
+        for (PartitionState partition : partitions.values()) {
+            lowest = Math.min(lowest, partition.lowestAddress());
+        }
+        return lowest;
+    }
+
+    /// Records are retained for days, and only caught-up consumers read them right away. Caching
+    /// the rest would make the garbage collector copy them, which costs more than reading them from
+    /// the journal.
+    @Override
+    public long payloadsCachedFrom(long end) {
+        return Math.max(payloadsNeededFrom(), end - CACHED_TAIL_BYTES);
+    }
+
+    @Override
+    public void forEachPayload(long from, long to, PayloadSink sink) {
+        for (PartitionState partition : partitions.values()) {
+            partition.forEachPayload(from, to, sink);
+        }
+    }
+
+    @Override
+    public long livePayloadBytes() {
+        long bytes = 0;
+        for (PartitionState partition : partitions.values()) {
+            bytes += partition.payloadBytes();
+        }
+        return bytes;
+    }
+
+    @Override
+    public Applied<AppendOutcome> apply(long offset, long timeMs, PartitionCommand command) {
+        return Applied.of(apply(timeMs, command));
+    }
+
+    private AppendOutcome apply(long timeMs, PartitionCommand command) {
+        return switch (command) {
+            case Append append -> append(append.partition(), p -> p.append(timeMs, append));
+            case CheckedAppend checked ->
+                    append(checked.append().partition(), p -> p.append(timeMs, checked));
+            case Open(long id) -> {
+                partitions.computeIfAbsent(id, i -> new PartitionState(i, store));
+                changed.add(id);
+                yield DONE;
+            }
+            case Delete(long id) -> {
+                PartitionState partition = partitions.remove(id);
+                if (partition != null) {
+                    partition.drop();
+                }
+                changed.add(id);
+                yield DONE;
+            }
+            case Truncate(long id, long from) -> {
+                PartitionState partition = partitions.get(id);
+                if (partition == null) {
+                    yield new Rejected(Reason.NO_PARTITION, "The partition does not exist");
+                }
+                partition.truncate(from);
+                changed.add(id);
+                yield new Stored(partition.start(), partition.start());
+            }
+            case Rewrite batch -> applyCompactionStep(partitions.get(batch.partition()), p -> p.rewrite(batch));
+            case FinishCompaction done -> {
+                changed.add(done.partition());
+                yield applyCompactionStep(partitions.get(done.partition()), p -> p.finishCompaction(done));
+            }
+        };
+    }
+
+    private AppendOutcome append(long id, Function<PartitionState, AppendOutcome> append) {
+        PartitionState partition = partitions.get(id);
+        if (partition == null) {
+            return new Rejected(Reason.NO_PARTITION, "The partition does not exist");
+        }
+        changed.add(id);
+        return append.apply(partition);
+    }
+
+    private static AppendOutcome applyCompactionStep(
+            @Nullable PartitionState partition, Predicate<PartitionState> step) {
+        return partition != null && step.test(partition)
+                ? DONE
+                : new Rejected(Reason.NO_PARTITION, "The compaction pass was aborted");
+    }
+
+    @Override
+    public void publish(long appliedOffset) {
+        for (long id : changed) {
+            PartitionState partition = partitions.get(id);
+            if (partition == null) {
+                views.remove(id);
+            } else {
+                views.put(id, partition.view());
+            }
+        }
+        LongConsumer callback = listener;
+        if (callback != null) {
+            changed.forEach(callback::accept);
+        }
+        changed.clear();
+    }
+
+    @Override
+    public void snapshot(SnapshotSink sink) {
+        store.sync();
+        write(sink, true);
+    }
+
+    private void write(SnapshotSink sink, boolean withHandles) {
+        SnapshotLongWriter out = new SnapshotLongWriter(sink);
+        out.put(partitions.size());
+        int version = writtenVersion();
+        partitions.values().forEach(partition -> partition.write(version, out, withHandles));
+        out.flush();
+    }
+
+    @Override
+    public @Nullable String filesDirectory() {
+        return store.directory();
+    }
+
+    @Override
+    public void onSnapshotDurable() {
+        store.onSnapshotDurable();
+    }
+
+    @Override
+    public void restore(int version, ByteBuffer section) {
+        Check.that(
+                version >= 1 && version <= SNAPSHOT_VERSION,
+                "Unsupported partitions snapshot version %d",
+                version);
+        changed.addAll(partitions.keySet());
+        partitions.clear();
+        for (long left = section.getLong(); left > 0; left--) {
+            PartitionState partition = PartitionState.read(version, section, store);
+            partitions.put(partition.id, partition);
+        }
+        changed.addAll(partitions.keySet());
+        List<Long> handles = new ArrayList<>();
+        partitions.values().forEach(partition -> partition.forEachHandle(handles::add));
+        store.onRestored(handles);
+    }
+
+    @Override
+    public int snapshotVersion() {
+        return SNAPSHOT_VERSION;
+    }
+
+    @Override
+    public int writtenVersion() {
+        return partitions.values().stream().anyMatch(PartitionState::hasTransactionNumbers)
+                ? PartitionState.WITH_TRANSACTION_NUMBERS
+                : PartitionState.WITH_COMPACTION;
+    }
+
+    @Override
+    public long digest() {
+        CRC32C crc = new CRC32C();
+        write(bytes -> crc.update(bytes.duplicate()), false);
+        return crc.getValue();
+    }
+}

@@ -1,0 +1,310 @@
+package io.mainstay.topics.state;
+
+import io.mainstay.common.Check;
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.topics.api.ArrivalMark;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicChange.Configure;
+import io.mainstay.topics.api.TopicChange.Create;
+import io.mainstay.topics.api.TopicChange.Delete;
+import io.mainstay.topics.api.TopicChange.Grow;
+import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicChangeOutcome.Done;
+import io.mainstay.topics.api.TopicChangeOutcome.Reason;
+import io.mainstay.topics.api.TopicChangeOutcome.Rejected;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.api.TopicsView;
+import io.mainstay.topics.command.TopicMetadataCommand;
+import io.mainstay.topics.command.TopicMetadataCommand.Change;
+import io.mainstay.topics.command.TopicMetadataCommand.LegacyChange;
+import io.mainstay.topics.command.TopicMetadataCommand.MarkArrivals;
+import io.mainstay.topics.command.TopicMetadataCommandCodec;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+
+/// Stores the topic metadata in `meta`: the topics, their settings, and the raft group that hosts
+/// each partition.
+public final class TopicsMachine implements StateMachine<TopicMetadataCommand, TopicChangeOutcome> {
+
+    private static final int LEGACY_SNAPSHOT = 1;
+
+    /// Adds the legacy flag and the arrival marks to each topic. Since format level 5.
+    private static final int SNAPSHOT_VERSION = 2;
+
+    private final Supplier<SlotMap> slots;
+    private final TreeMap<String, TopicView> topics = new TreeMap<>();
+    private final List<Consumer<TopicsView>> listeners = new CopyOnWriteArrayList<>();
+    private int created;
+    private boolean changed;
+    private volatile TopicsView view = TopicsView.NONE;
+
+    /// @param slots supplies the slot map that assigns new partitions to raft groups. It is state
+    ///     of `meta`, as of the command being applied
+    public TopicsMachine(Supplier<SlotMap> slots) {
+        this.slots = slots;
+    }
+
+    /// Returns the topics as of the last published command. Any thread.
+    public TopicsView view() {
+        return view;
+    }
+
+    /// Returns the outcome that a command would have now, without applying it. Any thread.
+    public TopicChangeOutcome dryRun(TopicMetadataCommand command) {
+        TopicsMachine copy = new TopicsMachine(() -> new SlotMap(1));
+        TopicsView current = view;
+        current.all().forEach(copy::put);
+        return copy.apply(0, 0, command).reply();
+    }
+
+    /// Notifies `listener` of each new view, on the apply thread, after readers can see it. The
+    /// current view is not delivered.
+    public void onChange(Consumer<TopicsView> listener) {
+        listeners.add(listener);
+    }
+
+    @Override
+    public MachineId id() {
+        return MachineId.TOPICS;
+    }
+
+    @Override
+    public TopicMetadataCommand decode(int version, ByteBuffer command) {
+        return TopicMetadataCommandCodec.decode(version, command);
+    }
+
+    @Override
+    public Applied<TopicChangeOutcome> apply(long offset, long timeMs, TopicMetadataCommand command) {
+        TopicChangeOutcome outcome =
+                switch (command) {
+                    case Change(UUID id, TopicChange change) -> change(id, change, false);
+                    case LegacyChange(UUID id, TopicChange change) -> change(id, change, true);
+                    case MarkArrivals marks -> markArrivals(marks);
+                };
+        changed |= outcome instanceof Done;
+        return Applied.of(outcome);
+    }
+
+    private TopicChangeOutcome change(UUID id, TopicChange change, boolean legacy) {
+        return switch (change) {
+            case Create create -> create(id, create, legacy);
+            case Delete(String name) -> {
+                TopicView topic = topics.remove(name);
+                yield topic == null ? notFound(name) : new Done(topic);
+            }
+            case Grow(String name, int partitions) -> grow(name, partitions);
+            case Configure configure -> configure(configure, legacy);
+        };
+    }
+
+    private TopicChangeOutcome markArrivals(MarkArrivals command) {
+        TopicView topic = topics.get(command.name());
+        if (topic == null || !topic.id().equals(command.id())) {
+            return notFound(command.name());
+        }
+        Map<Integer, ArrivalMark> marks = new TreeMap<>(topic.arrivalMarks());
+        marks.putAll(command.marks());
+        return put(
+                new TopicView(
+                        topic.name(),
+                        topic.id(),
+                        topic.number(),
+                        topic.raftGroups(),
+                        topic.settings(),
+                        topic.legacy(),
+                        Collections.unmodifiableMap(marks)));
+    }
+
+    private static Rejected notFound(String name) {
+        return new Rejected(Reason.NOT_FOUND, "Unknown topic '" + name + "'");
+    }
+
+    private TopicChangeOutcome create(UUID id, Create request, boolean legacy) {
+        if (topics.containsKey(request.name())) {
+            return new Rejected(Reason.EXISTS, "Topic '" + request.name() + "' already exists");
+        }
+        return put(
+                new TopicView(
+                        request.name(),
+                        id,
+                        ++created,
+                        assignRaftGroups(request.name(), List.of(), request.partitions()),
+                        sorted(request.settings()),
+                        legacy,
+                        Map.of()));
+    }
+
+    /// A topic's partitions use consecutive slots, which spreads them over all raft groups.
+    private List<Integer> assignRaftGroups(String topic, List<Integer> before, int partitions) {
+        List<Integer> groups = new ArrayList<>(before);
+        SlotMap map = slots.get();
+        int first = SlotMap.slotOf("topics", topic);
+        for (int i = before.size(); i < partitions; i++) {
+            groups.add(map.groupOfSlot((first + i) % SlotMap.SLOTS));
+        }
+        return List.copyOf(groups);
+    }
+
+    private static Map<String, String> sorted(Map<String, String> settings) {
+        return Collections.unmodifiableMap(new TreeMap<>(settings));
+    }
+
+    private TopicChangeOutcome grow(String name, int partitions) {
+        TopicView topic = topics.get(name);
+        if (topic == null) {
+            return notFound(name);
+        }
+        if (partitions <= topic.partitions()) {
+            return new Rejected(
+                    Reason.BAD_PARTITIONS,
+                    "Topic '%s' already has %d partitions; the new count (%d) must be higher"
+                            .formatted(name, topic.partitions(), partitions));
+        }
+        return put(
+                new TopicView(
+                        name,
+                        topic.id(),
+                        topic.number(),
+                        assignRaftGroups(name, topic.raftGroups(), partitions),
+                        topic.settings(),
+                        topic.legacy(),
+                        topic.arrivalMarks()));
+    }
+
+    private TopicChangeOutcome configure(Configure request, boolean legacy) {
+        TopicView topic = topics.get(request.name());
+        if (topic == null) {
+            return notFound(request.name());
+        }
+        Map<String, String> settings = new TreeMap<>(topic.settings());
+        request.settings()
+                .forEach(
+                        (key, value) -> {
+                            if (value == null) {
+                                settings.remove(key);
+                            } else {
+                                settings.put(key, value);
+                            }
+                        });
+        return put(
+                new TopicView(
+                        topic.name(),
+                        topic.id(),
+                        topic.number(),
+                        topic.raftGroups(),
+                        sorted(settings),
+                        legacy && topic.legacy(),
+                        topic.arrivalMarks()));
+    }
+
+    private Done put(TopicView topic) {
+        topics.put(topic.name(), topic);
+        return new Done(topic);
+    }
+
+    @Override
+    public void publish(long appliedOffset) {
+        if (changed) {
+            changed = false;
+            TopicsView next = new TopicsView(topics, created);
+            view = next;
+            listeners.forEach(listener -> listener.accept(next));
+        }
+    }
+
+    @Override
+    public void snapshot(SnapshotSink sink) {
+        sink.write(bytes());
+    }
+
+    private ByteBuffer bytes() {
+        FieldWriter out = new FieldWriter(1024);
+        boolean extended = writtenVersion() == SNAPSHOT_VERSION;
+        out.number(created).number(topics.size());
+        for (TopicView topic : topics.values()) {
+            out.text(topic.name());
+            out.number(topic.id().getMostSignificantBits());
+            out.number(topic.id().getLeastSignificantBits());
+            out.number(topic.number()).number(topic.partitions());
+            topic.raftGroups().forEach(out::number);
+            out.number(topic.settings().size());
+            topic.settings().forEach((key, value) -> out.text(key).text(value));
+            if (extended) {
+                out.number(topic.legacy() ? 1 : 0);
+                TopicMetadataCommandCodec.writeMarks(topic.arrivalMarks(), out);
+            }
+        }
+        return out.finish();
+    }
+
+    @Override
+    public void restore(int version, ByteBuffer section) {
+        Check.that(
+                version == LEGACY_SNAPSHOT || version == SNAPSHOT_VERSION,
+                "Unsupported topics snapshot version %d",
+                version);
+        FieldReader in = new FieldReader(section);
+        topics.clear();
+        created = (int) in.number();
+        for (int left = in.count(1); left > 0; left--) {
+            String name = in.text();
+            UUID id = new UUID(in.number(), in.number());
+            int number = (int) in.number();
+            List<Integer> groups = new ArrayList<>();
+            for (int partitions = in.count(1); partitions > 0; partitions--) {
+                groups.add((int) in.number());
+            }
+            Map<String, String> settings = new TreeMap<>();
+            for (int more = in.count(2); more > 0; more--) {
+                settings.put(in.text(), in.text());
+            }
+            boolean legacy = version == LEGACY_SNAPSHOT || in.number() == 1;
+            Map<Integer, ArrivalMark> marks =
+                    version == LEGACY_SNAPSHOT ? Map.of() : TopicMetadataCommandCodec.readMarks(in);
+            put(
+                    new TopicView(
+                            name,
+                            id,
+                            number,
+                            List.copyOf(groups),
+                            sorted(settings),
+                            legacy,
+                            marks));
+        }
+        changed = true;
+    }
+
+    @Override
+    public int snapshotVersion() {
+        return SNAPSHOT_VERSION;
+    }
+
+    @Override
+    public int writtenVersion() {
+        return topics.values().stream()
+                        .allMatch(topic -> topic.legacy() && topic.arrivalMarks().isEmpty())
+                ? LEGACY_SNAPSHOT
+                : SNAPSHOT_VERSION;
+    }
+
+    @Override
+    public long digest() {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes());
+        return crc.getValue();
+    }
+}

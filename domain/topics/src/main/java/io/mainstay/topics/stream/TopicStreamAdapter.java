@@ -1,0 +1,216 @@
+package io.mainstay.topics.stream;
+
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.ReadOutcome;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.api.TopicRecordAccess;
+import io.mainstay.platform.Threads;
+import io.mainstay.platform.WorkerPool;
+
+import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// Implements [TopicRecordAccess] on top of [TopicStore]. Streams cannot use a topic that has ACLs,
+/// because the identity of their clients is not known here.
+public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseable {
+
+    private static final String RESTRICTED_MESSAGE =
+            "topic '%s' is internal or has ACLs, so only Kafka clients may use it";
+
+    private final TopicStore topicStore;
+    private final AclStore acls;
+    private final Set<String> internal;
+
+    /// Decompress and parse records, which may be slow.
+    private final WorkerPool workers;
+
+    /// @param internal the names of the node's internal topics
+    public TopicStreamAdapter(TopicStore topicStore, AclStore acls, Set<String> internal, Threads threads) {
+        this.topicStore = topicStore;
+        this.acls = acls;
+        this.internal = internal;
+        this.workers = new WorkerPool(threads, "mainstay-topic-streams", 1);
+    }
+
+    private boolean isRestricted(String topic) {
+        return internal.contains(topic)
+                || acls.current().all().stream().anyMatch(acl -> acl.matchesResource(KafkaAcl.TOPIC, topic));
+    }
+
+    private @Nullable TopicView open(String topic, int partition) {
+        TopicView view = topicStore.topics().topic(topic);
+        return view == null || !view.hasPartition(partition) || isRestricted(topic) ? null : view;
+    }
+
+    @Override
+    public CompletableFuture<String> ensureTopic(String topic) {
+        if (isRestricted(topic)) {
+            return CompletableFuture.completedFuture(RESTRICTED_MESSAGE.formatted(topic));
+        }
+        TopicView view = topicStore.topics().topic(topic);
+        return view == null
+                ? topicStore.change(new TopicChange.Create(topic, 1, Map.of())).thenApply(this::errorMessage)
+                : CompletableFuture.completedFuture(errorMessage(view));
+    }
+
+    private String errorMessage(TopicView topic) {
+        return topicStore.localOffsets(topic, 0) == null && topicStore.leadership(topic, 0) == null
+                ? "this node has no topic replicas; connect to one of the first three nodes"
+                : "";
+    }
+
+    private String errorMessage(TopicChangeOutcome outcome) {
+        return switch (outcome) {
+            case TopicChangeOutcome.Done(TopicView topic) -> errorMessage(topic);
+            case TopicChangeOutcome.Rejected(var reason, String message) ->
+                    reason == TopicChangeOutcome.Reason.EXISTS ? "" : message;
+            case TopicChangeOutcome.Unknown(String message) -> message;
+        };
+    }
+
+    @Override
+    public int partitionCount(String topic) {
+        TopicView view = topicStore.topics().topic(topic);
+        return view == null ? 0 : view.partitions();
+    }
+
+    @Override
+    public int partitionOf(byte[] key, int partitions) {
+        return BuiltInPartitioner.partitionForKey(key, partitions);
+    }
+
+    @Override
+    public void append(
+            String topic, int partition, List<Entry> records, Consumer<PublishOutcome> done) {
+        TopicView view = open(topic, partition);
+        if (view == null) {
+            done.accept(PublishOutcome.REJECTED);
+            return;
+        }
+        topicStore.appendOrForward(
+                view,
+                partition,
+                RecordBatchCodec.encode(records),
+                outcome -> done.accept(outcome(outcome)));
+    }
+
+    private static PublishOutcome outcome(AppendOutcome outcome) {
+        return switch (outcome) {
+            case AppendOutcome.Stored _, AppendOutcome.Duplicate _ -> PublishOutcome.CONFIRMED;
+            case AppendOutcome.Unknown _ -> PublishOutcome.FAILED;
+            case AppendOutcome.Rejected rejected ->
+                    switch (rejected.reason()) {
+                        case INVALID, INVALID_TIMESTAMP, TOO_LARGE, CORRUPT, NO_PARTITION ->
+                                PublishOutcome.REJECTED;
+                        case NOT_LEADER,
+                                SEQUENCE_GAP,
+                                NOT_FIRST_BATCH,
+                                PRODUCER_FENCED,
+                                UNKNOWN_PRODUCER,
+                                NO_TRANSACTION,
+                                OUTSIDE_TRANSACTION,
+                                CONCURRENT_TRANSACTION,
+                                BUSY ->
+                                PublishOutcome.FAILED;
+                    };
+        };
+    }
+
+    @Override
+    public @Nullable Offsets offsets(String topic, int partition) {
+        TopicView view = open(topic, partition);
+        PartitionOffsets range = view == null ? null : topicStore.localOffsets(view, partition);
+        return range == null
+                ? null
+                : new Offsets(
+                        range.start(), range.end(), range.stableEnd(), range.bytes());
+    }
+
+    @Override
+    public void read(String topic, int partition, long offset, int maxBytes, Consumer<ReadResult> done) {
+        TopicView view = open(topic, partition);
+        if (view == null) {
+            done.accept(new ReadResult(List.of(), offset, "topic '%s' was deleted or is no longer accessible".formatted(topic)));
+            return;
+        }
+        topicStore.readLocal(
+                new TopicStore.ReadRequest(view, partition, offset, maxBytes, true),
+                outcome ->
+                        workers.submit(
+                                () -> {
+                                    ReadResult piece;
+                                    try {
+                                        piece = piece(outcome, offset);
+                                    } catch (RuntimeException e) {
+                                        piece = unreadable(offset, e.toString());
+                                    }
+                                    done.accept(piece);
+                                }));
+    }
+
+    private static ReadResult unreadable(long offset, String reason) {
+        return new ReadResult(
+                List.of(),
+                offset,
+                "records at offset %d cannot be read: %s".formatted(offset, reason));
+    }
+
+    private static ReadResult piece(ReadOutcome outcome, long offset) {
+        return switch (outcome) {
+            case ReadOutcome.Found(PartitionOffsets range, var records, var aborted) -> {
+                if (records.bytes() == 0) {
+                    // Compaction removed all records up to there.
+                    yield new ReadResult(List.of(), Math.max(offset, range.stableEnd()), "");
+                }
+                RecordBatchCodec.Decoded read = RecordBatchCodec.decode(offset, records.copy(), aborted);
+                yield new ReadResult(read.records(), read.next(), "");
+            }
+            case ReadOutcome.OutOfRange(PartitionOffsets range) ->
+                    new ReadResult(List.of(), Math.max(offset, range.start()), "");
+            case ReadOutcome.NoPartition _ -> new ReadResult(List.of(), offset, "the topic was deleted");
+            case ReadOutcome.NotLeader _ -> new ReadResult(List.of(), offset, "");
+            case ReadOutcome.Corrupt(String message) -> unreadable(offset, message);
+        };
+    }
+
+    @Override
+    public void findOffsetByTime(String topic, int partition, long timeMs, Consumer<Long> done) {
+        TopicView view = open(topic, partition);
+        PartitionOffsets range = view == null ? null : topicStore.localOffsets(view, partition);
+        if (view == null || range == null) {
+            done.accept(0L);
+            return;
+        }
+        // After a failure the reader starts at the oldest record, which skips none.
+        var _ =
+                topicStore.offsetForTime(view, partition, timeMs)
+                        .thenApply(
+                                found -> found.map(TopicStore.TimedOffset::offset).orElse(range.end()))
+                        .exceptionally(_ -> range.start())
+                        .thenAccept(done);
+    }
+
+    @Override
+    public AutoCloseable watch(String topic, int partition, Runnable changed) {
+        TopicView view = topicStore.topics().topic(topic);
+        return view == null ? () -> {} : topicStore.watch(List.of(view.partitionId(partition)), changed);
+    }
+
+    @Override
+    public void close() {
+        workers.close();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.mainstay.topics.compact;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.mainstay.topics.share;
+
+import org.jspecify.annotations.NullMarked;

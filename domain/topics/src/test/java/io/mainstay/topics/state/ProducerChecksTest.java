@@ -1,0 +1,99 @@
+package io.mainstay.topics.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.kernel.blocks.BlockStore;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.topics.TestBatches;
+import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.AppendOutcome.Reason;
+import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
+import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
+import io.mainstay.topics.command.PartitionCommandCodec;
+import io.mainstay.topics.view.PartitionView;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.nio.ByteBuffer;
+
+/// Checks overtaken batches and markers of a producer whose epoch does not change.
+class ProducerChecksTest {
+
+    private static final long PARTITION = 1;
+    private static final long PRODUCER = 9;
+
+    private final PartitionsMachine machine = new PartitionsMachine(BlockStore.NONE);
+    private long address;
+
+    @BeforeEach
+    void open() {
+        apply(PartitionCommandCodec.open(PARTITION));
+    }
+
+    private AppendOutcome apply(ByteBuffer command) {
+        address += 1_000;
+        AppendOutcome outcome =
+                machine.apply(0, 1, machine.decode(FormatLevel.V0_3, command, address)).reply();
+        machine.publish(0);
+        return outcome;
+    }
+
+    private AppendOutcome append(long transaction, TransactionEnd end, ByteBuffer batch) {
+        return apply(
+                PartitionCommandCodec.checked(
+                        PartitionCommandCodec.append(PARTITION, 1, end, batch),
+                        transaction,
+                        SequenceCheck.STRICT));
+    }
+
+    private AppendOutcome record(long transaction, int sequence) {
+        return append(
+                transaction, TransactionEnd.NONE, TestBatches.transactional(1, PRODUCER, sequence));
+    }
+
+    private static Reason reason(AppendOutcome outcome) {
+        return ((AppendOutcome.Rejected) outcome).reason();
+    }
+
+    private PartitionView view() {
+        return machine.partition(PARTITION);
+    }
+
+    @Test
+    void aRepeatedMarkerDoesNotEndTheNextTransaction() {
+        record(1, 0);
+        append(1, TransactionEnd.COMMIT, TestBatches.marker(PRODUCER));
+        record(2, 1);
+
+        assertThat(append(1, TransactionEnd.COMMIT, TestBatches.marker(PRODUCER)))
+                .isInstanceOf(AppendOutcome.Duplicate.class);
+
+        assertThat(view().stableEnd()).isEqualTo(2);
+        assertThat(view().end()).isEqualTo(3);
+    }
+
+    @Test
+    void recordAfterItsMarkerOpensNoTransaction() {
+        record(1, 0);
+        append(1, TransactionEnd.ABORT, TestBatches.marker(PRODUCER));
+
+        assertThat(reason(record(1, 1))).isEqualTo(Reason.CONCURRENT_TRANSACTION);
+
+        assertThat(view().stableEnd()).isEqualTo(view().end());
+    }
+
+    @Test
+    void aPlainBatchInsideATransactionIsRejected() {
+        record(1, 0);
+
+        assertThat(reason(append(0, TransactionEnd.NONE, TestBatches.idempotent(1, PRODUCER, 0, 1))))
+                .isEqualTo(Reason.OUTSIDE_TRANSACTION);
+    }
+
+    @Test
+    void anUnknownProducerStartsAtZero() {
+        assertThat(reason(record(1, 1))).isEqualTo(Reason.NOT_FIRST_BATCH);
+        assertThat(record(1, 0)).isInstanceOf(AppendOutcome.Stored.class);
+    }
+}

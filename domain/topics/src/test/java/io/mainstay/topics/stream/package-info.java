@@ -1,0 +1,4 @@
+@NullMarked
+package io.mainstay.topics.stream;
+
+import org.jspecify.annotations.NullMarked;

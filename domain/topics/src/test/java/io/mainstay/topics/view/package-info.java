@@ -1,0 +1,4 @@
+@NullMarked
+package io.mainstay.topics.view;
+
+import org.jspecify.annotations.NullMarked;
