@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.ExitCode;
 import io.mainstay.server.config.ConfigLoader;
-import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.ServerNode;
 
 import org.junit.jupiter.api.BeforeEach;

@@ -1,7 +1,7 @@
 package io.mainstay.it.kafka;
 
 import io.mainstay.server.config.ConfigLoader;
-import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;

@@ -7,7 +7,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.server.config.ConfigLoader;
-import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;

@@ -5,7 +5,7 @@ import io.mainstay.cli.CliJson;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.server.Main;
-import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.modules.ServerModules;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.mainstay.server.command;
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.config.NodeConfig;
-import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.LoggingSetup;
 
 import picocli.CommandLine;

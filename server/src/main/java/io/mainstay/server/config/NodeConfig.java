@@ -1,7 +1,7 @@
 package io.mainstay.server.config;
 
 import io.mainstay.head.base.TlsKeyFiles;
-import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.modules.ServerModules;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.kernel.group.RaftGroups;
-import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.modules.ServerModules;
 
 import org.jspecify.annotations.Nullable;
 

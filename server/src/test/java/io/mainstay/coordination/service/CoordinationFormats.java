@@ -1,6 +1,6 @@
 package io.mainstay.coordination.service;
 
-import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.server.golden.GoldenFormat;
 
 import java.nio.ByteBuffer;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.rpc.RpcMethod;
 
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;

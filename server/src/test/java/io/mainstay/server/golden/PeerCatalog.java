@@ -8,7 +8,7 @@ import io.mainstay.kernel.group.RaftFormats;
 import io.mainstay.kernel.group.SnapshotTransferFormats;
 import io.mainstay.kernel.peer.LinkFormats;
 import io.mainstay.kernel.peer.PeerFileFormats;
-import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.queue.remote.SessionFormats;
 import io.mainstay.server.MainSources;
 import io.mainstay.server.backup.BackupFormats;

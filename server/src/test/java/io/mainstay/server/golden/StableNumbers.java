@@ -1,7 +1,7 @@
 package io.mainstay.server.golden;
 
 import io.mainstay.kernel.group.RaftFormats;
-import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.server.MainSources;
 
 import java.io.IOException;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.domain.Domain;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
@@ -19,7 +19,7 @@ import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RenewOutcome;
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
-import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.modules.ServerModules;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import io.mainstay.kernel.domain.Domain;
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.config.SettingsCatalog;
-import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.modules.ServerModules;
 
 import java.io.IOException;
 import java.nio.file.Path;

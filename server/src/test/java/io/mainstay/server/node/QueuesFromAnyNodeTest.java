@@ -18,7 +18,7 @@ import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.server.config.ConfigLoader;
-import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.modules.ServerModules;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

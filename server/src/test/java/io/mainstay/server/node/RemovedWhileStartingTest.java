@@ -8,7 +8,7 @@ import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.modules.ServerModules;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

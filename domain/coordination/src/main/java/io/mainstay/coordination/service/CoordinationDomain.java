@@ -23,8 +23,8 @@ import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.question.RpcTransport;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.RpcTransport;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.Threads;
 
 import org.jspecify.annotations.Nullable;

@@ -33,7 +33,7 @@ import io.mainstay.coordination.watch.WatchManager;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
 

@@ -1,6 +1,6 @@
 package io.mainstay.coordination.service;
 
-import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.rpc.RpcMethod;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

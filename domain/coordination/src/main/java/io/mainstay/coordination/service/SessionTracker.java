@@ -3,8 +3,8 @@ package io.mainstay.coordination.service;
 import io.mainstay.coordination.api.SessionView;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.question.RpcMethod;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.Clock;
 
 import org.slf4j.Logger;

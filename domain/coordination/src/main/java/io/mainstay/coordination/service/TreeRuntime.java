@@ -4,7 +4,7 @@ import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.watch.WatchManager;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.Platform;
 
 import org.jspecify.annotations.Nullable;

@@ -6,8 +6,8 @@ import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.watch.WatchManager;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.question.PeerRpc;
-import io.mainstay.kernel.question.SimulatedRpcNetwork;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
 
 import org.jspecify.annotations.Nullable;
 

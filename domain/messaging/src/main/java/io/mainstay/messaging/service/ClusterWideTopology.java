@@ -1,7 +1,7 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.kernel.question.RpcMethod;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;

@@ -1,6 +1,6 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;

@@ -13,7 +13,7 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopicRecordAccess;

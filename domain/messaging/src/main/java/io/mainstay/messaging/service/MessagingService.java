@@ -11,7 +11,7 @@ import io.mainstay.kernel.group.RaftGroup.GroupStatus;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.DirectReplyForwarder;
 import io.mainstay.messaging.api.MessageCounts;

@@ -2,8 +2,8 @@ package io.mainstay.messaging.service;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.question.RpcMethod;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;

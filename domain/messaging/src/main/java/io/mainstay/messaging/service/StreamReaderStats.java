@@ -1,6 +1,6 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.queue.remote.QueueStatsPage;
 

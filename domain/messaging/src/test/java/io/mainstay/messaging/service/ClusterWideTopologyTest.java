@@ -2,8 +2,8 @@ package io.mainstay.messaging.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.question.RpcTransport;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.RpcTransport;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;

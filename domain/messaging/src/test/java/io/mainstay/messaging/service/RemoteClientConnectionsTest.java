@@ -2,8 +2,8 @@ package io.mainstay.messaging.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.question.InProcessNodes;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.InProcessNodes;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;

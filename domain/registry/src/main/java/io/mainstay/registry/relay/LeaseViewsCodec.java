@@ -2,7 +2,7 @@ package io.mainstay.registry.relay;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseView;
 

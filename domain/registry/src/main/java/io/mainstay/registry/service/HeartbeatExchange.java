@@ -1,7 +1,7 @@
 package io.mainstay.registry.service;
 
-import io.mainstay.kernel.question.RpcMethod;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.LeaseHolder;
 import io.mainstay.registry.api.InstanceKey;

@@ -2,7 +2,7 @@ package io.mainstay.registry.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceInstanceStatus;

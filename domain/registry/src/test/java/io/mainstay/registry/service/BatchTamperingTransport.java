@@ -1,7 +1,7 @@
 package io.mainstay.registry.service;
 
-import io.mainstay.kernel.question.RpcMethod;
-import io.mainstay.kernel.question.RpcTransport;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.registry.relay.HeartbeatBatch;
 
 import java.nio.ByteBuffer;

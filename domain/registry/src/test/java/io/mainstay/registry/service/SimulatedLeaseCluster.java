@@ -1,7 +1,7 @@
 package io.mainstay.registry.service;
 
-import io.mainstay.kernel.question.InProcessNodes;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.InProcessNodes;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.sim.SimClock;
 import io.mainstay.registry.RegistryTestData;

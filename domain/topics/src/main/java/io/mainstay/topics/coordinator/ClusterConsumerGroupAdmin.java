@@ -1,7 +1,7 @@
 package io.mainstay.topics.coordinator;
 
-import io.mainstay.kernel.question.RpcMethod;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.coordinator.ConsumerGroupRpcs.EndTransactionRequest;

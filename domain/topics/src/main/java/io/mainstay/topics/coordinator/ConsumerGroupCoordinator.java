@@ -1,7 +1,7 @@
 package io.mainstay.topics.coordinator;
 
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicStore;

@@ -2,7 +2,7 @@ package io.mainstay.topics.coordinator;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Details;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Group;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Member;

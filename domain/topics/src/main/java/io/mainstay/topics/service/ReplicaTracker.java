@@ -5,8 +5,8 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.ReplicaProgress;
-import io.mainstay.kernel.question.RpcMethod;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicView;
 

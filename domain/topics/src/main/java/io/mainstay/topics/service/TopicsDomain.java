@@ -11,7 +11,7 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.GroupSettingStore;
 import io.mainstay.topics.api.ConsumerGroupAdmin;

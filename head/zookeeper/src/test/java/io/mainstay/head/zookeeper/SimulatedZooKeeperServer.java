@@ -8,8 +8,8 @@ import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.watch.WatchManager;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.question.RpcTransport;
-import io.mainstay.kernel.question.PeerRpc;
+import io.mainstay.kernel.rpc.RpcTransport;
+import io.mainstay.kernel.rpc.PeerRpc;
 
 import org.jspecify.annotations.Nullable;
 

@@ -10,7 +10,7 @@ import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.SimWorkload;
-import io.mainstay.kernel.question.SimulatedRpcNetwork;
+import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
 
 import org.junit.jupiter.api.Test;
 

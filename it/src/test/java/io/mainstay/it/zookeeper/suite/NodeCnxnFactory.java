@@ -2,7 +2,7 @@ package io.mainstay.it.zookeeper.suite;
 
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
-import io.mainstay.server.house.ServerModules;
+import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.ServerNode;
 
 import org.apache.zookeeper.server.ServerCnxn;

@@ -1,6 +1,6 @@
 package io.mainstay.messaging.queue.remote;
 
-import io.mainstay.kernel.question.RpcMethod;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.QueueStats;
 
 import java.nio.ByteBuffer;

@@ -1,5 +1,5 @@
 /// The list of domains and heads that make up the server. Start with [ServerModules].
 @NullMarked
-package io.mainstay.server.house;
+package io.mainstay.server.modules;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.mainstay.server.house;
+package io.mainstay.server.modules;
 
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;

@@ -1,4 +1,4 @@
-package io.mainstay.server.house;
+package io.mainstay.server.modules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

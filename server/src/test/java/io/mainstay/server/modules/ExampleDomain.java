@@ -1,4 +1,4 @@
-package io.mainstay.server.house;
+package io.mainstay.server.modules;
 
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;

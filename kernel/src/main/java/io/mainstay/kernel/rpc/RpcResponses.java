@@ -1,4 +1,4 @@
-package io.mainstay.kernel.question;
+package io.mainstay.kernel.rpc;
 
 import java.util.SortedMap;
 import java.util.SortedSet;

@@ -1,4 +1,4 @@
-package io.mainstay.server.house;
+package io.mainstay.server.modules;
 
 import io.mainstay.access.service.AccessDomain;
 import io.mainstay.coordination.service.CoordinationDomain;

@@ -1,4 +1,4 @@
-package io.mainstay.kernel.question;
+package io.mainstay.kernel.rpc;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.mainstay.server.house;
+package io.mainstay.server.modules;
 
 import java.util.function.LongConsumer;
 
