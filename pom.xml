@@ -55,29 +55,29 @@
     <module>server</module>
     <module>testkit</module>
     <module>packaging</module>
-    <module>examples/demo-service</module>
-    <module>examples/demo-service-older</module>
-    <module>examples/demo-service-streaming</module>
-    <module>examples/demo-service-streaming-older</module>
+    <module>demo/service</module>
+    <module>it/fixtures/demo-service-older</module>
+    <module>demo/service-streaming</module>
+    <module>it/fixtures/demo-service-streaming-older</module>
     <module>examples/gateway</module>
-    <module>examples/eureka-peer</module>
-    <module>examples/gateway-peer</module>
+    <module>it/fixtures/eureka-peer</module>
+    <module>it/fixtures/gateway-peer</module>
     <module>examples/spring-amqp</module>
-    <module>examples/spring-amqp-older</module>
+    <module>it/fixtures/spring-amqp-older</module>
     <module>examples/spring-stream</module>
-    <module>examples/spring-stream-older</module>
-    <module>examples/sale</module>
+    <module>it/fixtures/spring-stream-older</module>
+    <module>demo/sale</module>
     <module>examples/spring-saga</module>
-    <module>examples/spring-saga-older</module>
+    <module>it/fixtures/spring-saga-older</module>
     <module>examples/spring-kafka</module>
     <module>examples/spring-locks</module>
     <module>examples/spring-zookeeper</module>
-    <module>examples/kafka-connect</module>
+    <module>it/fixtures/kafka-connect</module>
     <module>examples/dtm</module>
-    <module>examples/dubbo</module>
+    <module>it/fixtures/dubbo</module>
     <module>examples/seata</module>
-    <module>examples/perf-test</module>
-    <module>examples/demo</module>
+    <module>it/fixtures/perf-test</module>
+    <module>demo/runner</module>
     <module>bench</module>
     <module>it</module>
   </modules>
@@ -446,9 +446,9 @@
         <test.jvm.tiers>-XX:+TieredCompilation</test.jvm.tiers>
       </properties>
       <modules>
-        <module>examples/kafka-peer</module>
-        <module>examples/kafka-zookeeper</module>
-        <module>examples/seata-older</module>
+        <module>it/fixtures/kafka-peer</module>
+        <module>it/fixtures/kafka-zookeeper</module>
+        <module>it/fixtures/seata-older</module>
       </modules>
     </profile>
     <!-- The full check: layout, common mistakes, nullness, dependencies. `./mainstay test` turns it on. -->

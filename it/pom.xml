@@ -135,7 +135,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <mainstay.examples>${project.basedir}/../examples</mainstay.examples>
+            <mainstay.root>${project.basedir}/..</mainstay.root>
             <mainstay.start-cache>${project.build.directory}/nodes.aot</mainstay.start-cache>
           </systemPropertyVariables>
         </configuration>

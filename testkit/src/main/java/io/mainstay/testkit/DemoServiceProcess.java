@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One instance of the demo shop in `examples/demo-service`: an unmodified Spring Cloud application
+/// One instance of the demo shop in `demo/service`: an unmodified Spring Cloud application
 /// in its own JVM.
 public final class DemoServiceProcess implements AutoCloseable {
     /// Six instances that start together on a busy machine take minutes. An early exit is detected
@@ -42,7 +42,7 @@ public final class DemoServiceProcess implements AutoCloseable {
 
     /// Starts the service and returns immediately.
     ///
-    /// @param target the build directory of the module `examples/demo-service`
+    /// @param target the build directory of the module `demo/service`
     /// @param name the service to run: order, inventory, payment or notification
     /// @param extraArguments additional application arguments
     public static DemoServiceProcess launch(
@@ -58,7 +58,7 @@ public final class DemoServiceProcess implements AutoCloseable {
 
     /// Like [#launch], but with Mainstay's starter instead of Eureka's.
     ///
-    /// @param target the build directory of `examples/demo-service-streaming`, or of its variant
+    /// @param target the build directory of `demo/service-streaming`, or of its variant
     ///     for the older release line
     /// @param grpcPort the gRPC port of a node on loopback
     public static DemoServiceProcess launchStreaming(

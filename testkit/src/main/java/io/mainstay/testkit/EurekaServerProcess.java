@@ -19,7 +19,7 @@ public final class EurekaServerProcess implements AutoCloseable {
 
     /// Starts the server and waits until it responds.
     ///
-    /// @param target the build directory of the module `examples/eureka-peer`
+    /// @param target the build directory of the module `it/fixtures/eureka-peer`
     /// @param properties Spring properties in addition to its `application.yml`, as `key=value`
     public static EurekaServerProcess start(
             Path java, Path target, Path log, String... properties) {

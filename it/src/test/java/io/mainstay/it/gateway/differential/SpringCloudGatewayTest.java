@@ -41,8 +41,8 @@ class SpringCloudGatewayTest {
     private static JavaProcess peer(int port, Path routes, Path log) {
         Path target =
                 Path.of(
-                        System.getProperty("mainstay.examples", "../examples"),
-                        "gateway-peer",
+                        System.getProperty("mainstay.root", ".."),
+                        "it/fixtures/gateway-peer",
                         "target");
         JavaProcess process =
                 JavaProcess.start(

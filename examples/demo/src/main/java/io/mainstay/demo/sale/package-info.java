@@ -1,6 +1,0 @@
-/// `mainstay demo sale`: runs a flash sale on the services of `examples/sale`, with many buyers,
-/// and kills processes midway. Start with [SaleDemo].
-@NullMarked
-package io.mainstay.demo.sale;
-
-import org.jspecify.annotations.NullMarked;
