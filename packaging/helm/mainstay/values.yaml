@@ -10,6 +10,6 @@ clusterSecret: ""
 storage: 10Gi
 memory: 1Gi
 cpu: 500m
-# What would stand in mainstay.yaml: docs/configuration.md.
+# What would stand in mainstay.yaml: docs/reference/configuration.md.
 config: |
   log.format: json

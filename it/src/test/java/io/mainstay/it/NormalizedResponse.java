@@ -10,7 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /// The parts of a Eureka response that two servers must agree on: the status and, on success, every
-/// JSON value except those listed in `docs/protocols/eureka-deviations.md`. Error messages are not
+/// JSON value except those listed in `docs/reference/protocols/eureka-deviations.md`. Error messages are not
 /// compared.
 ///
 /// @param facts lines such as `applications.ORDERS.O-1.status=UP`; empty unless the response is

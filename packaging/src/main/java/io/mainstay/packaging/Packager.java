@@ -114,7 +114,7 @@ public final class Packager {
                         checkout.resolve("LICENSE"),
                         program.resolve(ThirdPartyNotices.FILE),
                         checkout.resolve("CHANGELOG.md"),
-                        checkout.resolve("docs/install.md"));
+                        checkout.resolve("docs/operations/install.md"));
         new DebianPackageWriter(
                         checkout.resolve("packaging/src/main/debian"),
                         debianVersion,

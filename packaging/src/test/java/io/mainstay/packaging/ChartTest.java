@@ -91,7 +91,7 @@ class ChartTest {
     void everyDocumentedPortIsExposedInEveryContainer() throws IOException {
         Pattern row = Pattern.compile("\\| `([a-z0-9-]+)\\.port` \\| `(\\d+)` .*");
         List<String> ports =
-                Files.readAllLines(Path.of("../docs/configuration.md")).stream()
+                Files.readAllLines(Path.of("../docs/reference/configuration.md")).stream()
                         .map(row::matcher)
                         .filter(Matcher::matches)
                         .filter(port -> !port.group(1).matches("amqps|peer|.*-tls"))

@@ -69,7 +69,7 @@ final class InstalledDistribution {
 
     /// Returns the environment variables of all ports in the configuration reference.
     private static List<String> ports() throws IOException {
-        return Files.readAllLines(Path.of("../docs/configuration.md")).stream()
+        return Files.readAllLines(Path.of("../docs/reference/configuration.md")).stream()
                 .filter(line -> line.matches("\\| `[a-z0-9-]+\\.port` \\|.*"))
                 .map(line -> line.replaceAll(".*`(MAINSTAY_\\w+_PORT)`.*", "$1"))
                 .toList();

@@ -121,7 +121,7 @@ class PackagesTest {
         Path program = available.resolve("moved");
         Files.move(available.resolve("mainstay-" + version), program);
         assertThat(program.resolve("ops/mainstay-alerts.yml")).isRegularFile();
-        assertThat(program.resolve("docs/guides/monitoring.md")).isRegularFile();
+        assertThat(program.resolve("docs/operations/monitoring.md")).isRegularFile();
         assertThat(program.resolve("THIRD-PARTY-NOTICES"))
                 .content()
                 .contains("netty-common-", "Apache Kafka", "Eclipse Public License");

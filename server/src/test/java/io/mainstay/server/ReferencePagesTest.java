@@ -41,12 +41,12 @@ class ReferencePagesTest {
 
     @Test
     void theConfigurationPageIsUpToDate() throws IOException {
-        isUpToDate("configuration.md", ConfigReferencePage.render());
+        isUpToDate("reference/configuration.md", ConfigReferencePage.render());
     }
 
     @Test
     void theCommandPageIsUpToDate() throws IOException {
-        isUpToDate("cli.md", CommandReferencePage.render(program()));
+        isUpToDate("reference/cli.md", CommandReferencePage.render(program()));
     }
 
     @Test

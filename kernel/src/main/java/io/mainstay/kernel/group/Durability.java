@@ -3,7 +3,7 @@ package io.mainstay.kernel.group;
 import io.mainstay.common.NumberedEnum;
 
 /// The point at which a proposal is acknowledged. Raft's own messages follow the [HoldRules] at
-/// every level. `docs/durability.md` lists the failures that each level survives.
+/// every level. `docs/concepts/durability.md` lists the failures that each level survives.
 public enum Durability implements NumberedEnum {
     /// Committed on a synced majority and applied. The proposer gets the state machine's replies.
     QUORUM_FSYNC(0),

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Tests the single-voter cells of `docs/durability.md`: when each level acknowledges, and which
+/// Tests the single-voter cells of `docs/concepts/durability.md`: when each level acknowledges, and which
 /// failures the write then survives.
 class DurabilityTest {
 

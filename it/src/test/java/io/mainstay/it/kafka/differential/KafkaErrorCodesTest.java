@@ -252,7 +252,7 @@ class KafkaErrorCodesTest {
 
     @Test
     void everyDeviationIsDocumented() throws IOException {
-        String page = Files.readString(Path.of("../docs/protocols/kafka-deviations.md"));
+        String page = Files.readString(Path.of("../docs/reference/protocols/kafka-deviations.md"));
         List<String> documented =
                 Pattern.compile("(?m)^\\| `([a-z-]+)` \\|")
                         .matcher(page)

@@ -124,7 +124,7 @@ class PublishedSuitesTest {
 
     /// Tests that inspect ZooKeeper's server internals, tests of four-letter words that do not
     /// apply to a node, and the tests of [PublishedClusterSuitesTest].
-    /// `docs/protocols/zookeeper.md` lists them too.
+    /// `docs/reference/protocols/zookeeper.md` lists them too.
     private static final Set<String> EXCLUDED =
             Set.of(
                     "ClientTest.testPathValidation()",
