@@ -1,6 +1,11 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.InitialVoters.Voter;
+import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.engine.GroupWiring;
+import io.mainstay.kernel.group.engine.InitialVoters;
+import io.mainstay.kernel.group.transport.PeerLink;
+
+import io.mainstay.kernel.group.engine.InitialVoters.Voter;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Platform;
 
@@ -37,7 +42,7 @@ public final class MultiVoterBootstrap {
                 machines,
                 new GroupWiring(link) {
                     @Override
-                    InitialVoters initialVoters(NodeIdentity identity) {
+                    public InitialVoters initialVoters(NodeIdentity identity) {
                         return new InitialVoters(
                                 IntStream.rangeClosed(1, voters)
                                         .mapToObj(MultiVoterBootstrap::voter)

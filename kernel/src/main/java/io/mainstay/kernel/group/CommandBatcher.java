@@ -1,5 +1,8 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.proposal.LargePayload;
+import io.mainstay.kernel.group.proposal.PendingBytesLimiter;
+
 import io.mainstay.common.Check;
 
 import org.jspecify.annotations.Nullable;

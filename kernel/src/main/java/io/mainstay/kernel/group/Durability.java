@@ -29,7 +29,7 @@ public enum Durability implements NumberedEnum {
     }
 
     /// Whether an entry of this level waits for a sync of the journal before it is applied.
-    boolean requiresSyncBeforeApply() {
+    public boolean requiresSyncBeforeApply() {
         return this != LEADER_MEMORY;
     }
 }

@@ -16,7 +16,7 @@ public final class FollowerAcks {
     private final Map<Integer, Ack> acks = new ConcurrentHashMap<>();
     private volatile Runnable listener = () -> {};
 
-    void onFetch(int node, int lastTerm, long offset) {
+    public void onFetch(int node, int lastTerm, long offset) {
         acks.put(node, new Ack(lastTerm, offset));
         listener.run();
     }

@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.log.LogEntryCodec;
+
 import io.mainstay.kernel.group.PayloadStore.Chunk;
 
 import java.util.ArrayList;
@@ -48,16 +50,16 @@ public final class LargeCommands {
         this.maxReservedBytes = maxReservedBytes;
     }
 
-    static LargeCommands withDefaults() {
+    public static LargeCommands withDefaults() {
         return new LargeCommands(CHUNK_BYTES, Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
     }
 
-    int chunkBytes() {
+    public int chunkBytes() {
         return chunkBytes;
     }
 
     /// Reserves heap for a payload. A single payload is always admitted, whatever its size.
-    boolean reserve(int bytes) {
+    public boolean reserve(int bytes) {
         while (true) {
             long before = reservedBytes.get();
             if (before > 0 && before + bytes > maxReservedBytes) {
@@ -74,7 +76,7 @@ public final class LargeCommands {
         reservedBytes.addAndGet(bytes);
     }
 
-    void release(int bytes) {
+    public void release(int bytes) {
         reservedBytes.addAndGet(-bytes);
     }
 
@@ -83,7 +85,7 @@ public final class LargeCommands {
     }
 
     /// The outcome for a payload that [#reserve] did not admit.
-    ProposalOutcome.Rejected overloaded(int bytes) {
+    public ProposalOutcome.Rejected overloaded(int bytes) {
         return new ProposalOutcome.Rejected(
                 ProposalOutcome.Reason.OVERLOADED,
                 "Write of %d bytes rejected: large writes in flight take %d of %d bytes; retry"
@@ -91,12 +93,12 @@ public final class LargeCommands {
     }
 
     /// Whether a payload of that length spans several entries.
-    boolean isChunked(int bytes) {
+    public boolean isChunked(int bytes) {
         return bytes > chunkBytes;
     }
 
     /// See [PayloadStore#chunks].
-    List<Chunk> chunks(long address, int bytes) {
+    public List<Chunk> chunks(long address, int bytes) {
         List<Chunk> chunks = new ArrayList<>();
         long next = address;
         for (int left = bytes; left > 0; left -= chunkBytes) {

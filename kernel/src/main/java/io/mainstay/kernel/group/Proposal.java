@@ -1,5 +1,9 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.log.LogEntryCodec;
+import io.mainstay.kernel.group.proposal.LargePayload;
+import io.mainstay.kernel.group.transport.RaftFrame;
+
 import io.mainstay.common.Check;
 
 import org.jspecify.annotations.Nullable;
@@ -95,7 +99,7 @@ public final class Proposal {
         return large;
     }
 
-    @Nullable LargePayload payload() {
+    public @Nullable LargePayload payload() {
         return payload;
     }
 
@@ -168,7 +172,7 @@ public final class Proposal {
     }
 
     /// Returns the [FormatLevel] that a replica needs to read all commands.
-    int level() {
+    public int level() {
         return level;
     }
 
@@ -187,7 +191,7 @@ public final class Proposal {
 
     /// Returns a copy that may be appended only in `term`, tagged so that the submitting node
     /// recognizes it in the log.
-    Proposal forwarded(int from, long proposalNumber, int term, Completion callback) {
+    public Proposal forwarded(int from, long proposalNumber, int term, Completion callback) {
         Proposal copy = new Proposal(durability, callback, 0);
         copy.commands = commands;
         copy.count = count;
@@ -200,7 +204,7 @@ public final class Proposal {
     }
 
     /// Creates a proposal from one that another node forwarded.
-    static Proposal forwarded(
+    public static Proposal forwarded(
             int from,
             RaftFrame.ForwardedProposal sent,
             @Nullable LargePayload payload,
@@ -233,13 +237,13 @@ public final class Proposal {
     }
 
     /// Whether it may be appended in that term.
-    boolean isAllowedInTerm(int term) {
+    public boolean isAllowedInTerm(int term) {
         return requiredTerm < 0 || requiredTerm == term;
     }
 
     /// Returns the log entry. The header is written into the space before the commands, so they are
     /// not copied.
-    ByteBuffer toEntry(long timeMs) {
+    public ByteBuffer toEntry(long timeMs) {
         if (payload == null) {
             LogEntryCodec.writeHeader(commands, timeMs, count, origin, number);
         } else {

@@ -1,5 +1,24 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.directory.DirectoryUpgrade;
+import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.engine.GroupApplier;
+import io.mainstay.kernel.group.engine.GroupEngine;
+import io.mainstay.kernel.group.engine.GroupFactory;
+import io.mainstay.kernel.group.engine.GroupRebuilder;
+import io.mainstay.kernel.group.engine.GroupRunner;
+import io.mainstay.kernel.group.engine.GroupWiring;
+import io.mainstay.kernel.group.engine.LocalGroup;
+import io.mainstay.kernel.group.engine.RaftScheduler;
+import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
+import io.mainstay.kernel.group.engine.StateMachineSet;
+import io.mainstay.kernel.group.log.GroupStorage;
+import io.mainstay.kernel.group.log.ReplayDispatcher;
+import io.mainstay.kernel.group.snapshot.SnapshotServer;
+import io.mainstay.kernel.group.snapshot.SnapshotStore;
+import io.mainstay.kernel.group.transport.PeerLink;
+import io.mainstay.kernel.group.transport.RaftFrame;
+
 import io.mainstay.common.Check;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Disk;
@@ -50,7 +69,7 @@ public final class RaftGroups implements AutoCloseable {
 
     private final Platform platform;
     private final Journal journal;
-    final RaftScheduler scheduler;
+    public final RaftScheduler scheduler;
     private final GroupWiring wiring;
 
     /// The groups with a replica on this node, ordered by id.
@@ -136,7 +155,7 @@ public final class RaftGroups implements AutoCloseable {
         return open(config, platform, journal, machines, StateMigration.NONE, PeerLink.NONE);
     }
 
-    static RaftGroups open(
+    public static RaftGroups open(
             RaftGroupsConfig config,
             Platform platform,
             Journal journal,
@@ -290,7 +309,7 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     /// Returns the engine of a hosted group.
-    GroupEngine engine(int id) {
+    public GroupEngine engine(int id) {
         return runner(id).engine();
     }
 

@@ -85,7 +85,7 @@ public record RaftGroupsConfig(
 
     /// Returns the journal bytes that payloads may retain, beyond three times their own size,
     /// before the oldest are relocated.
-    long payloadSpanBytes() {
+    public long payloadSpanBytes() {
         return SPAN_PER_SNAPSHOT * Math.min(snapshotLogBytes, Long.MAX_VALUE >> 4);
     }
 

@@ -9,7 +9,7 @@ public enum CallKind {
     /// Client sessions for queues that another node leads.
     QUEUES(3),
     /// The data that raft snapshots need in addition to their state, see
-    /// [io.mainstay.kernel.group.BulkLink].
+    /// [io.mainstay.kernel.group.transport.BulkLink].
     REPLICAS(4),
     /// The CA that issued a node's certificate, and the CAs that the node trusts.
     AUTHORITIES(5),

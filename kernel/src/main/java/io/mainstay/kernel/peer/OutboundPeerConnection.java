@@ -1,6 +1,6 @@
 package io.mainstay.kernel.peer;
 
-import io.mainstay.kernel.group.MessageVersions;
+import io.mainstay.kernel.group.transport.MessageVersions;
 import io.mainstay.platform.Threads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.peer;
 
-import io.mainstay.kernel.group.BulkLink;
+import io.mainstay.kernel.group.transport.BulkLink;
 
 import java.time.Duration;
 

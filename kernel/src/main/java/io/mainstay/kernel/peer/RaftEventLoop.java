@@ -1,6 +1,6 @@
 package io.mainstay.kernel.peer;
 
-import io.mainstay.kernel.group.IoPoller;
+import io.mainstay.kernel.group.transport.IoPoller;
 import io.mainstay.platform.Threads;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ManualIoEventLoop;

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.peer;
 
-import io.mainstay.kernel.group.PeerLink.Receiver;
+import io.mainstay.kernel.group.transport.PeerLink.Receiver;
 import io.netty.channel.Channel;
 
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.mainstay.kernel.peer;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.BulkLink;
-import io.mainstay.kernel.group.IoPoller;
-import io.mainstay.kernel.group.MessageVersions;
-import io.mainstay.kernel.group.PeerLink;
+import io.mainstay.kernel.group.transport.BulkLink;
+import io.mainstay.kernel.group.transport.IoPoller;
+import io.mainstay.kernel.group.transport.MessageVersions;
+import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.platform.Threads;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

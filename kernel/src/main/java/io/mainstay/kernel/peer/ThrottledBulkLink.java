@@ -1,6 +1,6 @@
 package io.mainstay.kernel.peer;
 
-import io.mainstay.kernel.group.BulkLink;
+import io.mainstay.kernel.group.transport.BulkLink;
 import io.netty.channel.EventLoop;
 
 import java.nio.ByteBuffer;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.ForceNewCluster;
+import io.mainstay.kernel.directory.ForceNewCluster;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.group.RaftGroups;

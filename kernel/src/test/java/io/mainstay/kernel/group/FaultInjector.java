@@ -3,9 +3,9 @@ package io.mainstay.kernel.group;
 import org.jspecify.annotations.Nullable;
 
 /// Makes one component of a raft group throw once.
-final class FaultInjector {
+public final class FaultInjector {
 
-    enum Part {
+    public enum Part {
         APPLY,
         PUBLISH,
         SNAPSHOT,
@@ -23,11 +23,11 @@ final class FaultInjector {
         this.onThrow = onThrow;
     }
 
-    void arm(Part part) {
+    public void arm(Part part) {
         armed = part;
     }
 
-    void disarm() {
+    public void disarm() {
         armed = null;
     }
 

@@ -7,16 +7,16 @@ import java.util.function.Consumer;
 public final class FaultMix {
 
     /// Duration of the fault phase, after which everything heals.
-    int chaosMs = 8_000;
+    public int chaosMs = 8_000;
 
     /// Mean time between two operations of a group's clients.
-    double opMs = 8;
+    public double opMs = 8;
 
     /// Share of reads among operations.
-    double readShare = 0.2;
+    public double readShare = 0.2;
 
     /// Share of commands that are submitted at any replica and forwarded to the leader.
-    double submitShare = 0.4;
+    public double submitShare = 0.4;
 
     /// Share of commands with the durability `LEADER_MEMORY`, in addition to those that get it at
     /// random.
@@ -32,10 +32,10 @@ public final class FaultMix {
     double delayMs = 20;
 
     /// Mean time between two network partitions.
-    int partitionMs = 900;
+    public int partitionMs = 900;
 
     /// Mean time between two disconnects with an immediate reconnect.
-    int disconnectMs = 500;
+    public int disconnectMs = 500;
 
     /// The engine's request timeout.
     int requestMs = 200;
@@ -47,16 +47,16 @@ public final class FaultMix {
     boolean oneNodeDown;
 
     /// Mean time between two process kills.
-    int killMs = 3_000;
+    public int killMs = 3_000;
 
     /// Mean time between two power cuts of one node.
-    int powerMs = 2_000;
+    public int powerMs = 2_000;
 
     /// Mean time between two power cuts of all nodes at once.
-    int blackoutMs = 6_000;
+    public int blackoutMs = 6_000;
 
     /// Mean time between two stalls of a node's disk, and the longest of them.
-    int stallMs = 700;
+    public int stallMs = 700;
 
     int maxStallMs = 200;
 
@@ -69,10 +69,10 @@ public final class FaultMix {
     boolean driversSync;
 
     /// Mean time between two resignations of a leader.
-    int resignMs = 4_000;
+    public int resignMs = 4_000;
 
     /// Mean time between two injected exceptions in a group of one node.
-    int throwMs = 1_500;
+    public int throwMs = 1_500;
 
     /// Number of nodes that bootstrap the cluster; the others join it. 0 means all.
     int bootstrapNodes;
@@ -112,7 +112,7 @@ public final class FaultMix {
     }
 
     /// Returns a mix with all faults, adjusted by `change`.
-    static FaultMix allFaultsWith(Consumer<FaultMix> change) {
+    public static FaultMix allFaultsWith(Consumer<FaultMix> change) {
         FaultMix mix = new FaultMix();
         change.accept(mix);
         return mix;
@@ -156,7 +156,7 @@ public final class FaultMix {
     }
 
     /// Stops all faults. The nodes' configuration is unchanged.
-    void heal() {
+    public void heal() {
         loss = 0;
         duplicates = 0;
         delayMs = 0;

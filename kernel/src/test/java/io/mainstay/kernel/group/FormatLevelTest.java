@@ -1,5 +1,8 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.engine.StateMachineSet;
+import io.mainstay.kernel.group.log.LogEntryCodec;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,8 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.engine.EngineAccess;
+import io.mainstay.kernel.group.engine.GroupEngine;
+
 import org.apache.kafka.common.Uuid;
 
 import java.io.IOException;
@@ -59,12 +62,12 @@ public final class KernelSimulation {
     /// The summary of a run.
     ///
     /// @param trace digest of all events: the same for the same seed
-    record Report(long seed, long trace, long events, long simulatedMs, SimChecker.Counts counts) {}
+    public record Report(long seed, long trace, long events, long simulatedMs, SimChecker.Counts counts) {}
 
     /// Runs one seed to its end.
     ///
     /// @throws SimulationFailure if an invariant is violated
-    static Report run(long seed, int nodes, FaultMix mix, SimWorkload workload, PlantedBug plant) {
+    public static Report run(long seed, int nodes, FaultMix mix, SimWorkload workload, PlantedBug plant) {
         KernelSimulation simulation = new KernelSimulation(seed, nodes, mix, workload, plant);
         try (QuietLog quiet = new QuietLog()) {
             simulation.run();

@@ -24,7 +24,7 @@ public final class LedgerWorkload implements SimWorkload {
         return false;
     }
 
-    static class Ledger implements StateMachine<Long, Long> {
+    public static class Ledger implements StateMachine<Long, Long> {
 
         long count;
         long order;

@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.engine.GroupEngine;
+
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.VoterPlan;
 

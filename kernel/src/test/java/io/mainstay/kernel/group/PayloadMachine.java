@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
 /// remove  number (8) | 2 (1) | padding
 /// head of a large put:  number (8) | maxItems (4) | checksum of the payload (4)
 /// ```
-final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long> {
+public final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long> {
 
     private final TreeMap<Long, Item> items = new TreeMap<>();
 
@@ -30,7 +30,7 @@ final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long>
         record Remove(long number) implements Command {}
     }
 
-    static ByteBuffer put(long number, int maxItems, byte[] payload) {
+    public static ByteBuffer put(long number, int maxItems, byte[] payload) {
         return ByteBuffer.allocate(13 + payload.length)
                 .putLong(number)
                 .put((byte) 1)
@@ -43,7 +43,7 @@ final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long>
         return ByteBuffer.allocate(16).putLong(number).putInt(maxItems).putInt(crc(payload)).flip();
     }
 
-    static ByteBuffer remove(long number) {
+    public static ByteBuffer remove(long number) {
         return ByteBuffer.allocate(9).putLong(number).put((byte) 2).flip();
     }
 
@@ -127,7 +127,7 @@ final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long>
     }
 
     /// Returns the number of unreadable payloads, and verifies the others.
-    int countUnreadable(PayloadStore payloads) {
+    public int countUnreadable(PayloadStore payloads) {
         int unreadable = 0;
         for (Item item : items.values()) {
             try {
@@ -142,7 +142,7 @@ final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long>
 
     /// Returns the number of payloads that can be read without their whole record, and verifies
     /// them.
-    int countDirectlyReadable(PayloadStore payloads) {
+    public int countDirectlyReadable(PayloadStore payloads) {
         int copied = 0;
         for (Item item : items.values()) {
             ByteBuffer copy = ByteBuffer.allocate(item.bytes);
@@ -159,14 +159,14 @@ final class PayloadMachine implements StateMachine<PayloadMachine.Command, Long>
         return stored != null && stored.copyTo(target);
     }
 
-    boolean has(long number) {
+    public boolean has(long number) {
         return items.containsKey(number);
     }
 
     /// Reads every payload.
     ///
     /// @throws SimulationFailure if one differs from what was put
-    void check(PayloadStore payloads, String where) {
+    public void check(PayloadStore payloads, String where) {
         items.forEach(
                 (number, item) -> {
                     try {

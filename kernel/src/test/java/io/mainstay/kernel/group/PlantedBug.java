@@ -1,14 +1,19 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.engine.GroupClock;
+import io.mainstay.kernel.group.log.JournalStateStore;
+import io.mainstay.kernel.group.snapshot.SnapshotStore;
+import io.mainstay.kernel.group.transport.HoldRules;
+
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Disk;
 
 /// Hooks through which a test replaces components of a node with buggy ones. This base class plants
 /// no bug.
-class PlantedBug {
+public class PlantedBug {
 
-    static final PlantedBug NONE = new PlantedBug();
+    public static final PlantedBug NONE = new PlantedBug();
 
     HoldRules rules() {
         return new HoldRules();
@@ -19,7 +24,7 @@ class PlantedBug {
         return configured;
     }
 
-    Disk disk(Disk intact) {
+    public Disk disk(Disk intact) {
         return intact;
     }
 

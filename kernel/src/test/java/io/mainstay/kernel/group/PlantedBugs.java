@@ -1,5 +1,10 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.engine.GroupClock;
+import io.mainstay.kernel.group.log.JournalStateStore;
+import io.mainstay.kernel.group.snapshot.SnapshotStore;
+import io.mainstay.kernel.group.transport.HoldRules;
+
 import io.mainstay.kernel.group.LedgerWorkload.Ledger;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.RecordType;
@@ -18,7 +23,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /// The catalog of bugs that the simulation must detect.
-final class PlantedBugs {
+public final class PlantedBugs {
 
     private PlantedBugs() {}
 
@@ -35,7 +40,7 @@ final class PlantedBugs {
         return rules(
                 new HoldRules() {
                     @Override
-                    long requestSyncPosition(ApiKeys api, long journalEnd) {
+                    public long requestSyncPosition(ApiKeys api, long journalEnd) {
                         return api == ApiKeys.FETCH ? 0 : super.requestSyncPosition(api, journalEnd);
                     }
                 });
@@ -45,7 +50,7 @@ final class PlantedBugs {
         return rules(
                 new HoldRules() {
                     @Override
-                    long fetchResponseSyncPosition(long committed, long election) {
+                    public long fetchResponseSyncPosition(long committed, long election) {
                         return election;
                     }
                 });
@@ -64,7 +69,7 @@ final class PlantedBugs {
         return rules(
                 new HoldRules() {
                     @Override
-                    long snapshotSyncPosition(long behind) {
+                    public long snapshotSyncPosition(long behind) {
                         return 0;
                     }
                 });
@@ -74,7 +79,7 @@ final class PlantedBugs {
         return rules(
                 new HoldRules() {
                     @Override
-                    boolean mayInstallSnapshot(boolean complete) {
+                    public boolean mayInstallSnapshot(boolean complete) {
                         return true;
                     }
                 });
@@ -84,7 +89,7 @@ final class PlantedBugs {
         return rules(
                 new HoldRules() {
                     @Override
-                    boolean mayApplyUnsynced(int voters) {
+                    public boolean mayApplyUnsynced(int voters) {
                         return true;
                     }
                 });
@@ -94,7 +99,7 @@ final class PlantedBugs {
         return rules(
                 new HoldRules() {
                     @Override
-                    boolean acceptsTerm(int leading, int sentFor) {
+                    public boolean acceptsTerm(int leading, int sentFor) {
                         return true;
                     }
                 });
@@ -104,7 +109,7 @@ final class PlantedBugs {
         return rules(
                 new HoldRules() {
                     @Override
-                    boolean isDuplicate(boolean taken) {
+                    public boolean isDuplicate(boolean taken) {
                         return false;
                     }
                 });
@@ -114,7 +119,7 @@ final class PlantedBugs {
         return rules(
                 new HoldRules() {
                     @Override
-                    boolean isTermOver(int sentFor, int shown) {
+                    public boolean isTermOver(int sentFor, int shown) {
                         return sentFor <= shown;
                     }
                 });
@@ -124,7 +129,7 @@ final class PlantedBugs {
         return rules(
                 new HoldRules() {
                     @Override
-                    long fetchResponseSyncPosition(long committed, long election) {
+                    public long fetchResponseSyncPosition(long committed, long election) {
                         return committed;
                     }
                 });
@@ -134,7 +139,7 @@ final class PlantedBugs {
         return rules(
                 new HoldRules() {
                     @Override
-                    long visiblePosition(Journal journal) {
+                    public long visiblePosition(Journal journal) {
                         return journal.end();
                     }
                 });
@@ -148,13 +153,13 @@ final class PlantedBugs {
                     private long lastMs;
 
                     @Override
-                    synchronized long nextTimestamp(boolean alone) {
+                    public synchronized long nextTimestamp(boolean alone) {
                         lastMs = Math.max(lastMs, clock.wallMs());
                         return lastMs;
                     }
 
                     @Override
-                    synchronized void onEntryApplied(long stampMs, boolean live) {
+                    public synchronized void onEntryApplied(long stampMs, boolean live) {
                         lastMs = Math.max(lastMs, stampMs);
                     }
                 };
@@ -166,12 +171,12 @@ final class PlantedBugs {
         return rules(
                 new HoldRules() {
                     @Override
-                    long requestSyncPosition(ApiKeys api, long journalEnd) {
+                    public long requestSyncPosition(ApiKeys api, long journalEnd) {
                         return api == ApiKeys.VOTE ? 0 : super.requestSyncPosition(api, journalEnd);
                     }
 
                     @Override
-                    long responseSyncPosition(ApiKeys api, long journalEnd) {
+                    public long responseSyncPosition(ApiKeys api, long journalEnd) {
                         return api == ApiKeys.VOTE ? 0 : super.responseSyncPosition(api, journalEnd);
                     }
                 });
@@ -181,7 +186,7 @@ final class PlantedBugs {
         return rules(
                 new HoldRules() {
                     @Override
-                    int requiredConfirmations(int voters) {
+                    public int requiredConfirmations(int voters) {
                         return 1;
                     }
                 });
@@ -286,7 +291,7 @@ final class PlantedBugs {
             SimLog log(int group, Journal journal, SnapshotStore snapshots, SimChecker checker) {
                 return new SimLog(group, journal, snapshots, checker) {
                     @Override
-                    long committedEnd() {
+                    public long committedEnd() {
                         return endOffset().offset();
                     }
                 };
@@ -368,10 +373,10 @@ final class PlantedBugs {
     }
 
     /// The drive reports a successful sync without syncing.
-    static PlantedBug diskThatLies() {
+    public static PlantedBug diskThatLies() {
         return new PlantedBug() {
             @Override
-            Disk disk(Disk sound) {
+            public Disk disk(Disk sound) {
                 return new LyingDisk(sound);
             }
         };

@@ -3,20 +3,20 @@ package io.mainstay.kernel.group;
 import java.nio.ByteBuffer;
 
 /// A test state machine that counts its commands and keeps an order-sensitive digest of them.
-final class ProbeMachine implements StateMachine<Long, Long> {
+public final class ProbeMachine implements StateMachine<Long, Long> {
 
-    final FaultInjector faultInjector = new FaultInjector(() -> {});
+    public final FaultInjector faultInjector = new FaultInjector(() -> {});
     private long count;
     private long digest;
     private long lastTimeMs;
-    volatile long published = -1;
-    volatile long publishedCount;
+    public volatile long published = -1;
+    public volatile long publishedCount;
 
     /// The checksum of the last command if it was a large one.
     volatile long largeCommandChecksum;
 
     /// Padding bytes that are added to each snapshot.
-    int snapshotPadding;
+    public int snapshotPadding;
 
     @Override
     public MachineId id() {

@@ -8,9 +8,9 @@ import org.slf4j.LoggerFactory;
 /// Suppresses logging while a simulation runs, since its faults are intended and their log lines
 /// are noise. Several may be open at a time. A test that reads the log must lock the resource
 /// [#LOG] exclusively.
-final class QuietLog implements AutoCloseable {
+public final class QuietLog implements AutoCloseable {
 
-    static final String LOG = "the log";
+    public static final String LOG = "the log";
 
     private static int running;
     private static Level before = Level.INFO;

@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.snapshot.SnapshotStore;
+
 import org.apache.kafka.server.common.OffsetAndEpoch;
 
 import java.util.ArrayList;
@@ -8,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 
 /// Checks the invariants of all raft groups throughout a simulation.
-final class SimChecker {
+public final class SimChecker {
 
     /// Event counts for the report.
-    static final class Counts {
+    public static final class Counts {
         long proposals;
-        long acknowledged;
+        public long acknowledged;
         long accepted;
         long remembered;
         long unknown;
@@ -22,7 +24,7 @@ final class SimChecker {
         long submittedUnknown;
         long reads;
         long readsServed;
-        long frames;
+        public long frames;
         long kills;
         long powerCuts;
         long elections;

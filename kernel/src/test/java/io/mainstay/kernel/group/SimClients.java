@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.proposal.LargePayload;
+
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

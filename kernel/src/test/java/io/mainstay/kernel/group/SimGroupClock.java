@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.engine.GroupClock;
+
 import io.mainstay.platform.Clock;
 
 /// The clock of one replica of a group, which reports its timestamps to the [SimChecker].
@@ -26,12 +28,12 @@ final class SimGroupClock extends GroupClock {
     }
 
     @Override
-    long nowMs(boolean soleVoter) {
+    public long nowMs(boolean soleVoter) {
         return time.nowMs(soleVoter);
     }
 
     @Override
-    synchronized long nextTimestamp(boolean soleVoter) {
+    public synchronized long nextTimestamp(boolean soleVoter) {
         long ms = time.nextTimestamp(soleVoter);
         long nanos = clock.nanoTime();
         long passedMs = (nanos - lastNanos) / 1_000_000;
@@ -50,7 +52,7 @@ final class SimGroupClock extends GroupClock {
     }
 
     @Override
-    synchronized void onEntryApplied(long stampMs, boolean live) {
+    public synchronized void onEntryApplied(long stampMs, boolean live) {
         continuous |= live;
         time.onEntryApplied(stampMs, live);
     }

@@ -1,5 +1,11 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.snapshot.SnapshotServer;
+import io.mainstay.kernel.group.transport.BulkLink;
+import io.mainstay.kernel.group.transport.MessageVersions;
+import io.mainstay.kernel.group.transport.PeerLink;
+import io.mainstay.kernel.group.transport.RaftFrame;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

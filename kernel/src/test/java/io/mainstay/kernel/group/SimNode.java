@@ -1,6 +1,23 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.InitialVoters.Voter;
+import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.engine.EngineAccess;
+import io.mainstay.kernel.group.engine.EngineTimeouts;
+import io.mainstay.kernel.group.engine.GroupClock;
+import io.mainstay.kernel.group.engine.GroupEngine;
+import io.mainstay.kernel.group.engine.GroupWiring;
+import io.mainstay.kernel.group.engine.InitialVoters;
+import io.mainstay.kernel.group.engine.LocalGroup;
+import io.mainstay.kernel.group.log.BatchRef;
+import io.mainstay.kernel.group.log.JournalRaftLog;
+import io.mainstay.kernel.group.log.JournalStateStore;
+import io.mainstay.kernel.group.payload.PayloadCache;
+import io.mainstay.kernel.group.snapshot.SnapshotStore;
+import io.mainstay.kernel.group.transport.BulkLink;
+import io.mainstay.kernel.group.transport.HoldRules;
+import io.mainstay.kernel.group.transport.PeerLink;
+
+import io.mainstay.kernel.group.engine.InitialVoters.Voter;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
@@ -24,7 +41,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /// One simulated node: the production kernel, with its three threads run as events.
-final class SimNode {
+public final class SimNode {
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -100,7 +117,7 @@ final class SimNode {
         }
     }
 
-    static InitialVoters voters(int nodes) {
+    public static InitialVoters voters(int nodes) {
         List<Voter> all = new ArrayList<>();
         for (int node = 1; node <= nodes; node++) {
             InetSocketAddress address = InetSocketAddress.createUnresolved("node-" + node, 7000);
@@ -479,28 +496,28 @@ final class SimNode {
         }
 
         @Override
-        LargeCommands largeCommands() {
+        public LargeCommands largeCommands() {
             return large;
         }
 
         /// A small cache, so that payloads are read from the journal and their extents are packed.
         @Override
-        PayloadCache newPayloadCache() {
+        public PayloadCache newPayloadCache() {
             return new PayloadCache(8_000, 3);
         }
 
         @Override
-        boolean isStandalone() {
+        public boolean isStandalone() {
             return simulation.nodes == 1;
         }
 
         @Override
-        EngineTimeouts timeouts() {
+        public EngineTimeouts timeouts() {
             return new EngineTimeouts(300, 150, simulation.mix.requestMs, 90);
         }
 
         @Override
-        GroupClock newClock(int group, Clock ofNode) {
+        public GroupClock newClock(int group, Clock ofNode) {
             GroupClock sound = simulation.plant.time(ofNode);
             return simulation.nodes == 1
                     ? sound
@@ -512,17 +529,17 @@ final class SimNode {
         }
 
         @Override
-        HoldRules rules() {
+        public HoldRules rules() {
             return simulation.plant.rules();
         }
 
         @Override
-        InitialVoters initialVoters(NodeIdentity identity) {
+        public InitialVoters initialVoters(NodeIdentity identity) {
             return simulation.mix.bootstrapNodes > 0 ? InitialVoters.soleVoter(identity) : voters(simulation.nodes);
         }
 
         @Override
-        JournalRaftLog newLog(int group, Journal journal, SnapshotStore snapshots) {
+        public JournalRaftLog newLog(int group, Journal journal, SnapshotStore snapshots) {
             SimLog log = simulation.plant.log(group, journal, snapshots, simulation.checker);
             log.faultInjector = faultInjectors.get(group);
             log.onSnapshotInstalled = () -> installedSnapshot[group] |= up;
@@ -530,7 +547,7 @@ final class SimNode {
         }
 
         @Override
-        JournalStateStore newStateStore(int group, int nodeId, Journal journal) {
+        public JournalStateStore newStateStore(int group, int nodeId, Journal journal) {
             return simulation.plant.store(group, nodeId, journal);
         }
     }

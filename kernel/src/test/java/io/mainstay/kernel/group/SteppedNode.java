@@ -1,5 +1,11 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.engine.GroupWiring;
+import io.mainstay.kernel.group.log.JournalRaftLog;
+import io.mainstay.kernel.group.payload.PayloadCache;
+import io.mainstay.kernel.group.snapshot.SnapshotStore;
+import io.mainstay.kernel.group.transport.PeerLink;
+
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
@@ -21,15 +27,15 @@ import java.util.random.RandomGenerator;
 
 /// A sole voter with `meta` and three data groups, on a simulated disk and clock. The test steps
 /// its threads by hand.
-final class SteppedNode {
+public final class SteppedNode {
 
-    final SimDisk disk;
-    final SimClock clock = new SimClock(1_000_000);
-    final List<ProbeMachine> machines = new ArrayList<>();
-    final List<PayloadMachine> payloadMachines = new ArrayList<>();
-    final List<FaultInjector> logFaults = new ArrayList<>();
-    SegmentedJournal journal;
-    RaftGroups groups;
+    public final SimDisk disk;
+    public final SimClock clock = new SimClock(1_000_000);
+    public final List<ProbeMachine> machines = new ArrayList<>();
+    public final List<PayloadMachine> payloadMachines = new ArrayList<>();
+    public final List<FaultInjector> logFaults = new ArrayList<>();
+    public SegmentedJournal journal;
+    public RaftGroups groups;
     private final JournalConfig journalConfig;
     private final SplittableRandom random;
     private final Queue<Runnable> started = new ArrayDeque<>();
@@ -39,20 +45,20 @@ final class SteppedNode {
     int supportedLevel = FormatLevel.NEWEST;
 
     /// Whether its threads behave as on a node without peers.
-    boolean standalone = true;
+    public boolean standalone = true;
 
-    SteppedNode() throws IOException {
+    public SteppedNode() throws IOException {
         this(new SimDisk(64 << 20), new JournalConfig(64 << 10, 0), 5);
     }
 
-    SteppedNode(SimDisk disk, JournalConfig journalConfig, long seed) throws IOException {
+    public SteppedNode(SimDisk disk, JournalConfig journalConfig, long seed) throws IOException {
         this.random = new SplittableRandom(seed);
         this.disk = disk;
         this.journalConfig = journalConfig;
         open();
     }
 
-    SteppedNode snapshotEvery(long bytes) throws IOException {
+    public SteppedNode snapshotEvery(long bytes) throws IOException {
         snapshotLogBytes = bytes;
         close();
         open();
@@ -91,24 +97,24 @@ final class SteppedNode {
                 .allMatch(group -> group.status().role() == RaftGroup.Role.LEADER);
     }
 
-    void close() throws IOException {
+    public void close() throws IOException {
         groups.close();
         journal.close();
     }
 
     /// Kills the process. Data in the page cache survives.
-    void kill() throws IOException {
+    public void kill() throws IOException {
         disk.killProcess();
         open();
     }
 
-    void powerCut(long seed) throws IOException {
+    public void powerCut(long seed) throws IOException {
         disk.powerCut(new SplittableRandom(seed));
         open();
     }
 
     /// Runs one iteration of each thread.
-    void iterate() {
+    public void iterate() {
         groups.scheduler.drive();
         groups.scheduler.syncJournal();
         groups.scheduler.applyIteration();
@@ -122,7 +128,7 @@ final class SteppedNode {
     }
 
     /// Runs one iteration of a random thread.
-    void step(RandomGenerator picker) {
+    public void step(RandomGenerator picker) {
         switch (picker.nextInt(4)) {
             case 0 -> groups.scheduler.drive();
             case 1 -> groups.scheduler.syncJournal();
@@ -132,14 +138,14 @@ final class SteppedNode {
     }
 
     /// Runs enough iterations for all work that does not wait for time to pass.
-    void settle() {
+    public void settle() {
         for (int i = 0; i < 20; i++) {
             iterate();
         }
     }
 
     /// Advances the clock in steps that are small enough to miss no deadline.
-    void advance(Duration time) {
+    public void advance(Duration time) {
         for (long ms = 0; ms < time.toMillis(); ms += 50) {
             clock.advance(Duration.ofMillis(50));
             iterate();
@@ -153,12 +159,12 @@ final class SteppedNode {
         return told;
     }
 
-    CompletableFuture<ProposalOutcome> propose(int group, long value) {
+    public CompletableFuture<ProposalOutcome> propose(int group, long value) {
         return propose(group, Durability.QUORUM_FSYNC, value);
     }
 
     /// Creates a proposal whose second completion would fail the test that checks the first.
-    static Proposal proposal(
+    public static Proposal proposal(
             Durability durability, CompletableFuture<ProposalOutcome> told, long value, int padding) {
         Proposal proposal =
                 new Proposal(
@@ -173,7 +179,7 @@ final class SteppedNode {
     }
 
     /// Proposes a command for the group's [PayloadMachine].
-    CompletableFuture<ProposalOutcome> proposeToPayloadMachine(int group, ByteBuffer command) {
+    public CompletableFuture<ProposalOutcome> proposeToPayloadMachine(int group, ByteBuffer command) {
         CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, told::complete);
         proposal.add(MachineId.QUEUES, 1, command);
@@ -181,7 +187,7 @@ final class SteppedNode {
         return told;
     }
 
-    RaftGroup.Role role(int group) {
+    public RaftGroup.Role role(int group) {
         return groups.group(group).status().role();
     }
 
@@ -191,18 +197,18 @@ final class SteppedNode {
         }
 
         @Override
-        boolean isStandalone() {
+        public boolean isStandalone() {
             return standalone;
         }
 
         /// A small cache, so that payloads are read from the journal and their extents are packed.
         @Override
-        PayloadCache newPayloadCache() {
+        public PayloadCache newPayloadCache() {
             return new PayloadCache(8_000, 3);
         }
 
         @Override
-        JournalRaftLog newLog(int group, Journal ofNode, SnapshotStore snapshots) {
+        public JournalRaftLog newLog(int group, Journal ofNode, SnapshotStore snapshots) {
             if (logFaults.size() <= group) {
                 logFaults.add(new FaultInjector(() -> {}));
             }

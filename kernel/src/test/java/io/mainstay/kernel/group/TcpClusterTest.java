@@ -1,5 +1,9 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.engine.GroupWiring;
+import io.mainstay.kernel.group.engine.InitialVoters;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -73,7 +77,7 @@ class TcpClusterTest {
                             },
                             new GroupWiring(link) {
                                 @Override
-                                InitialVoters initialVoters(NodeIdentity identity) {
+                                public InitialVoters initialVoters(NodeIdentity identity) {
                                     return bootstrappedTogether
                                             ? SimNode.voters(VOTERS)
                                             : InitialVoters.soleVoter(identity);

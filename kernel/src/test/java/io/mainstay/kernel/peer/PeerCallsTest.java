@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.mainstay.kernel.group.BulkLink;
-import io.mainstay.kernel.group.PeerLink;
+import io.mainstay.kernel.group.transport.BulkLink;
+import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.peer.PeerCallException.Reason;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.real.SystemClock;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mainstay.kernel.cluster.ClusterCa;
-import io.mainstay.kernel.group.PeerLink;
+import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.real.FileDisk;
 import io.mainstay.platform.real.SystemThreads;

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.peer;
 
-import io.mainstay.kernel.group.MessageVersions;
+import io.mainstay.kernel.group.transport.MessageVersions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

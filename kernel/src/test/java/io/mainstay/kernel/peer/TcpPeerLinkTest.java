@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.mainstay.kernel.group.MessageVersions;
-import io.mainstay.kernel.group.PeerLink;
+import io.mainstay.kernel.group.transport.MessageVersions;
+import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.real.SystemThreads;
 import io.netty.buffer.Unpooled;

@@ -3,7 +3,7 @@ package io.mainstay.kernel.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.mainstay.kernel.group.PeerLink;
+import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.TcpPeerLink;
 import io.mainstay.platform.real.SystemThreads;

@@ -4,7 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameReader;
-import io.mainstay.kernel.group.ForceNewCluster;
+import io.mainstay.kernel.directory.ForceNewCluster;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.journal.Journal.JournalFailedException;

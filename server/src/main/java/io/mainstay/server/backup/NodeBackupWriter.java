@@ -4,7 +4,7 @@ import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameWriter;
 import io.mainstay.head.base.NodeBackup;
-import io.mainstay.kernel.group.SnapshotLoadPolicy;
+import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.journal.Journal;

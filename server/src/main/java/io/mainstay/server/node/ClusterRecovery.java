@@ -1,8 +1,8 @@
 package io.mainstay.server.node;
 
 import io.mainstay.kernel.cluster.ClusterDirectory;
-import io.mainstay.kernel.group.ForceNewCluster;
-import io.mainstay.kernel.group.ForceNewCluster.GroupSummary;
+import io.mainstay.kernel.directory.ForceNewCluster;
+import io.mainstay.kernel.directory.ForceNewCluster.GroupSummary;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;

@@ -1,5 +1,7 @@
 package io.mainstay.server.node;
 
+import io.mainstay.server.controller.ReplacementReconciler;
+
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.Check;
 import io.mainstay.common.NodeServices;
@@ -58,7 +60,7 @@ import java.util.function.Function;
 /// @param domains in start order
 /// @param cluster this node's cluster membership
 /// @param parts the resources to close, in reverse order
-record NodeCore(
+public record NodeCore(
         Platform platform,
         SegmentedJournal journal,
         RaftGroups groups,
@@ -354,7 +356,7 @@ record NodeCore(
 
     /// Whether the node serves clients: every locally hosted raft group has a leader, on any node,
     /// and the journal accepts writes.
-    boolean isReady() {
+    public boolean isReady() {
         return !journal.hasFailed()
                 && groups.hosted().stream().allMatch(group -> group.status().role().hasLeader());
     }

@@ -2,7 +2,7 @@ package io.mainstay.server.node;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.NodeServices;
-import io.mainstay.kernel.group.SnapshotLoadPolicy;
+import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView;

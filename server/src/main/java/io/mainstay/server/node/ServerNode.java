@@ -1,5 +1,22 @@
 package io.mainstay.server.node;
 
+import io.mainstay.server.controller.ClusterAdminService;
+import io.mainstay.server.controller.LocalReplicaManager;
+import io.mainstay.server.controller.ReplacementReconciler;
+import io.mainstay.server.controller.SingleReplicaQueues;
+import io.mainstay.server.health.ClockSkewMonitor;
+import io.mainstay.server.health.ClusterStatusCollector;
+import io.mainstay.server.health.HistorySampler;
+import io.mainstay.server.health.JvmMemoryProbe;
+import io.mainstay.server.health.MemoryAlarm;
+import io.mainstay.server.health.NodeCapacity;
+import io.mainstay.server.health.NodeHealth;
+import io.mainstay.server.health.NodeMetrics;
+import io.mainstay.server.health.NodeOverview;
+import io.mainstay.server.health.NodeStatusProvider;
+import io.mainstay.server.health.ProcessProbe;
+import io.mainstay.server.health.ResourceAlarm;
+
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.cli.BuildInfo;
 import io.mainstay.cli.VersionCommand;

@@ -1,5 +1,9 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.payload.PayloadBlock;
+import io.mainstay.kernel.group.payload.PayloadTransferRange;
+import io.mainstay.kernel.group.snapshot.SnapshotServer;
+
 import io.mainstay.common.FieldReader;
 import io.mainstay.server.golden.GoldenFormat;
 

@@ -12,7 +12,7 @@ import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.queue.remote.SessionFormats;
 import io.mainstay.server.MainSources;
 import io.mainstay.server.backup.BackupFormats;
-import io.mainstay.server.node.NodeFormats;
+import io.mainstay.server.health.NodeFormats;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

@@ -1,6 +1,6 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.kernel.group.PeerLink;
+import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.TcpPeerLink;
 import io.mainstay.messaging.api.QueueSession;

@@ -21,7 +21,7 @@ final class AdminAuditLog {
                     "{} by {}: {}",
                     sanitize(action),
                     principal.displayName(),
-                    sanitize(outcome.toString()));
+                    sanitize(outcome.toString().replaceFirst("^Rejected", "Refused")));
         }
     }
 

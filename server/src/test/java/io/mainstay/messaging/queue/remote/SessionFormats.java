@@ -21,7 +21,7 @@ public final class SessionFormats {
                     GoldenFormat.of("peer/queue-request", SessionRequest.class, SessionRequestCodec::encode, SessionRequestCodec::decode)
                             .withExamples(
                                     List.of(commit(null), commit(new PublishId("publisher", 9))))
-                            .exempting("ConsumerSpec.window"),
+                            .exempting("ConsumerSpec.windowSize"),
                     GoldenFormat.of(
                                     "peer/queue-response",
                                     SessionResponse.class,

@@ -1,0 +1,554 @@
+package io.mainstay.kernel.group.engine;
+
+import io.mainstay.kernel.group.NewerFormatException;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.group.log.BatchRef;
+import io.mainstay.kernel.group.log.JournalRaftLog;
+import io.mainstay.kernel.group.log.LargeCommandReader;
+import io.mainstay.kernel.group.log.LogEntryCodec;
+import io.mainstay.kernel.group.payload.JournalPayloadStore;
+import io.mainstay.kernel.group.payload.LivePayloads;
+import io.mainstay.kernel.group.payload.PayloadRecord;
+import io.mainstay.kernel.group.payload.PayloadRelocation;
+import io.mainstay.kernel.group.payload.PayloadTransferRange;
+import io.mainstay.kernel.group.snapshot.SnapshotScheduler;
+import io.mainstay.kernel.group.snapshot.SnapshotStore;
+
+import io.mainstay.kernel.group.proposal.PendingProposals.Pending;
+import io.mainstay.platform.Disk;
+import io.mainstay.platform.Threads;
+
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Applies a raft group's entries that are committed *and* synced locally, publishes the views, and
+/// completes the proposals. Confined to the apply thread.
+///
+/// Leader, follower and restart run the same code on the same bytes, so no visible state is ahead
+/// of the disk. The exception is [Durability#LEADER_MEMORY] on a sole voter: such an entry is
+/// applied unsynced unless an earlier entry waits for a sync.
+public final class GroupApplier {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupApplier.class);
+
+    /// Max batches to apply before publishing views and completing proposals.
+    private static final int BATCHES_PER_ROUND = 64;
+
+    private static final int MAX_CHEAP_BYTES = 16 << 10;
+
+    private final LocalGroup group;
+    private final JournalRaftLog log;
+    private final StateMachineSet machines;
+    private final SnapshotStore snapshots;
+    private final JournalPayloadStore payloads;
+    private final SnapshotScheduler snapshotScheduler;
+    private final LargeCommandReader largeCommandReader;
+    private long nextOffset;
+    private int lastEpoch;
+
+    private long lastTimeMs;
+
+    /// Whether an applied timestamp is not yet reported to the group's clock. The engine's control
+    /// records have none.
+    private boolean hasNewTimestamp;
+
+    /// Total bytes of all applied entries, which is the address of the next one.
+    private long entryBytes;
+
+    /// The offset of the entry that is being applied.
+    private long applyingOffset;
+
+    /// Set once this applier has seen that the group is fenced. It no longer touches the group's
+    /// state.
+    private volatile boolean stopped;
+
+    GroupApplier(
+            LocalGroup group,
+            JournalRaftLog log,
+            StateMachineSet machines,
+            SnapshotStore snapshots,
+            JournalPayloadStore payloads,
+            RaftGroupsConfig config,
+            SnapshotListener snapshotListener,
+            Threads threads,
+            Runnable wake) {
+        this.group = group;
+        this.log = log;
+        this.machines = machines;
+        this.snapshots = snapshots;
+        this.payloads = payloads;
+        this.largeCommandReader = new LargeCommandReader(log, group.journal, machines, group.largeCommands());
+        this.snapshotScheduler =
+                new SnapshotScheduler(
+                        group,
+                        log,
+                        machines,
+                        snapshots,
+                        payloads,
+                        config,
+                        snapshotListener,
+                        threads,
+                        wake);
+        machines.limitFormatLevel(() -> group.maxFormatLevel.getAsInt());
+    }
+
+    LocalGroup group() {
+        return group;
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+
+    /// Restores the state machines from the latest snapshot. Called before the engine starts (on a
+    /// separate thread in a rebuild), and after the log was reset to a leader's snapshot.
+    void restore() throws IOException {
+        OffsetAndEpoch id = snapshots.latestFor(log.startOffset());
+        applyingOffset = -1;
+        snapshots.installFiles(id, machines.filesDirectories());
+        SnapshotStore.State state = snapshots.readState(id);
+        long stateBytes = state.machines().remaining();
+        machines.restore(state.machines());
+        snapshotScheduler.onRestored(stateBytes);
+        largeCommandReader.discard();
+        lastTimeMs = state.timeMs();
+        group.time.onEntryApplied(lastTimeMs, false);
+        entryBytes = state.entryBytes();
+        if (!log.coversSnapshot(id)) {
+            payloads.discardReplayed();
+        }
+        payloads.onRestored(id.offset(), entryBytes);
+        nextOffset = id.offset();
+        lastEpoch = id.epoch();
+        group.snapshotOffset = id.offset();
+        group.applied = nextOffset - 1;
+        publish();
+    }
+
+    /// Publishes the applied state. After a rebuild the old views remain until the applied offset
+    /// has caught up with them, so readers never see the state go back.
+    private void publish() {
+        if (nextOffset - 1 >= group.publishedOffset) {
+            machines.publish(nextOffset - 1);
+            group.publishedOffset = nextOffset - 1;
+        }
+    }
+
+    /// Applies the available batches; returns true if more remain.
+    boolean applyRound() {
+        if (stopped) {
+            return false;
+        }
+        if (group.isFenced()) {
+            stop();
+            return false;
+        }
+        return runGuarded(this::applyFullRound);
+    }
+
+    private boolean applyFullRound() throws IOException {
+        if (group.newerFormat() != null) {
+            group.runApplyTasks();
+            return false;
+        }
+        if (nextOffset < log.startOffset()) {
+            restore();
+        }
+        boolean more = applyBatches(Long.MAX_VALUE);
+        if (payloads.isEvictionDue()) {
+            payloads.evictBefore(machines.payloadsCachedFrom(entryBytes));
+        }
+        group.runApplyTasks();
+        return more;
+    }
+
+    private interface Round {
+        boolean run() throws IOException;
+    }
+
+    private boolean runGuarded(Round round) {
+        try {
+            return round.run();
+        } catch (NewerFormatException e) {
+            group.onNewerFormat(e, applyingOffset);
+            return false;
+        } catch (IOException | RuntimeException | Error e) {
+            group.fence(
+                    applyingOffset < 0 ? "restoring its snapshot" : "applying offset " + applyingOffset,
+                    e,
+                    applyingOffset);
+            stop();
+            return false;
+        }
+    }
+
+    /// Applies only batches that are [cheap][StateMachine#isCheapToApply]; returns true if a full
+    /// [#applyRound] must follow.
+    boolean applyCheapRound() {
+        if (stopped) {
+            return false;
+        }
+        if (group.isFenced() || group.newerFormat() != null || nextOffset < log.startOffset()) {
+            return true;
+        }
+        if (nextOffset >= log.committedEnd()) {
+            return group.hasApplyTasks();
+        }
+        return runGuarded(
+                () -> {
+                    applyBatches(cheapBatchesEnd());
+                    return applicableBatch(nextOffset) != null || group.hasApplyTasks();
+                });
+    }
+
+    /// Returns the end offset of the next few cheap batches.
+    private long cheapBatchesEnd() throws IOException {
+        long end = nextOffset;
+        int bytes = 0;
+        for (BatchRef batch = applicableBatch(end); batch != null; batch = applicableBatch(end)) {
+            bytes += batch.bytes;
+            if (bytes > MAX_CHEAP_BYTES || !isCheapToApply(batch)) {
+                break;
+            }
+            end = batch.lastOffset + 1;
+        }
+        return end;
+    }
+
+    private boolean isCheapToApply(BatchRef batch) throws IOException {
+        if (batch.control || !batch.isInMemory()) {
+            return false;
+        }
+        for (Record record : batch.records(group.journal).records()) {
+            if (!machines.isCheapToApply(record.value())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void stop() {
+        snapshotScheduler.cancel();
+        group.onApplierStopped();
+        stopped = true;
+    }
+
+    /// @param end the offset at which to stop, exclusive
+    private boolean applyBatches(long end) throws IOException {
+        if (nextOffset >= end || applicableBatch(nextOffset) == null) {
+            // The common case for most groups.
+            return false;
+        }
+        List<PendingReply> pendingReplies = new ArrayList<>();
+        List<Runnable> effects = new ArrayList<>();
+        long before = nextOffset;
+        int batches;
+        NewerFormatException newerFormat = null;
+        try {
+            batches = applyBatches(end, pendingReplies, effects);
+        } catch (NewerFormatException e) {
+            // The entries before that one are applied, and are published below.
+            nextOffset = Math.max(nextOffset, applyingOffset);
+            batches = 0;
+            newerFormat = e;
+        } catch (IOException | RuntimeException | Error e) {
+            failAll(pendingReplies, e);
+            throw e;
+        }
+        try {
+            if (nextOffset > before) {
+                publish();
+            }
+        } catch (RuntimeException | Error e) {
+            failAll(pendingReplies, e);
+            throw e;
+        }
+        if (nextOffset > before) {
+            if (hasNewTimestamp) {
+                hasNewTimestamp = false;
+                group.time.onEntryApplied(lastTimeMs, group.leaderTerm < 0 && nextOffset > log.endAtStart());
+            }
+            group.applied = nextOffset - 1;
+            effects.forEach(effect -> group.runCallback("effect", effect));
+            pendingReplies.forEach(reply -> reply.complete(group, reply.outcome));
+            group.forwarder.onPublished(lastEpoch);
+        }
+        if (newerFormat != null) {
+            throw newerFormat;
+        }
+        return batches == BATCHES_PER_ROUND;
+    }
+
+    private void failAll(List<PendingReply> pendingReplies, Throwable cause) {
+        for (PendingReply reply : pendingReplies) {
+            reply.complete(group, new ProposalOutcome.Unknown("raft group " + group.name + ": " + cause));
+        }
+    }
+
+    private int applyBatches(long end, List<PendingReply> pendingReplies, List<Runnable> effects)
+            throws IOException {
+        int batches = 0;
+        for (BatchRef batch = applicableBatch(nextOffset);
+                batch != null && nextOffset < end && batches < BATCHES_PER_ROUND;
+                batch = applicableBatch(nextOffset)) {
+            largeCommandReader.onBatch(batch.epoch);
+            boolean wasIncomplete = largeCommandReader.isIncomplete();
+            if (!batch.control) {
+                applyBatch(batch, pendingReplies, effects);
+            }
+            nextOffset = batch.lastOffset + 1;
+            lastEpoch = batch.epoch;
+            snapshotScheduler.onApplied(batch.bytes);
+            log.onApplied(batch);
+            batches++;
+            if (wasIncomplete && !largeCommandReader.isIncomplete()) {
+                // End the round: a snapshot is possible only between large commands.
+                return BATCHES_PER_ROUND;
+            }
+        }
+        return batches;
+    }
+
+    /// Returns the batch at that offset if it may be applied, else `null`.
+    private @Nullable BatchRef applicableBatch(long offset) {
+        BatchRef batch = offset < log.committedEnd() ? log.batchContaining(offset) : null;
+        return batch == null
+                        || batch.lastOffset >= log.committedEnd()
+                        || batch.recordEnd > group.rules.visiblePosition(group.journal)
+                                && !group.pending.isMemoryOnly(batch)
+                ? null
+                : batch;
+    }
+
+    private void applyBatch(BatchRef ref, List<PendingReply> pendingReplies, List<Runnable> effects)
+            throws IOException {
+        MemoryRecords bytes = ref.records(group.journal);
+        long start = entryBytes;
+        boolean retainsPayloads = false;
+        for (RecordBatch batch : bytes.batches()) {
+            for (Record record : batch) {
+                ByteBuffer entry = record.value();
+                applyingOffset = record.offset();
+                lastTimeMs = LogEntryCodec.timeMs(entry);
+                hasNewTimestamp = true;
+                List<Object> replies = new ArrayList<>();
+                List<Runnable> entryEffects = new ArrayList<>();
+                int length = entry.remaining();
+                boolean submittedHere = LogEntryCodec.origin(entry) == group.nodeId;
+                long number = submittedHere ? LogEntryCodec.proposalNumber(entry) : 0;
+                retainsPayloads |= applyEntry(entry, replies, entryEffects);
+                entryBytes += length;
+                // Run effects only in the term that this replica leads: entries of earlier terms
+                // are reapplied at every start.
+                if (ref.epoch == group.leaderTerm) {
+                    effects.addAll(entryEffects);
+                }
+                Pending pending = group.pending.remove(record.offset());
+                if (pending != null) {
+                    pendingReplies.add(
+                            new PendingReply(
+                                    pending,
+                                    null,
+                                    outcome(pending, ref, record.offset(), replies)));
+                }
+                LocalGroup.OutcomeListener waiting =
+                        submittedHere ? group.forwarder.onApplied(number) : null;
+                if (waiting != null) {
+                    pendingReplies.add(
+                            new PendingReply(
+                                    null, waiting, new ProposalOutcome.Applied(record.offset(), replies)));
+                }
+            }
+        }
+        if (retainsPayloads) {
+            payloads.onApplied(start, ref, bytes);
+        }
+    }
+
+    /// Returns whether a state machine retains a payload of the entry.
+    private boolean applyEntry(ByteBuffer entry, List<Object> replies, List<Runnable> effects)
+            throws IOException {
+        if (LogEntryCodec.isLarge(entry)) {
+            return largeCommandReader.apply(applyingOffset, entryBytes, entry, replies, effects);
+        }
+        largeCommandReader.discard();
+        return machines.apply(applyingOffset, entryBytes, entry, replies, effects);
+    }
+
+    private ProposalOutcome outcome(Pending pending, BatchRef ref, long offset, List<Object> replies) {
+        if (pending.term() != ref.epoch) {
+            return new ProposalOutcome.Rejected(
+                    ProposalOutcome.Reason.NOT_LEADER,
+                    "raft group "
+                            + group.name
+                            + " committed another leader's entry at offset "
+                            + offset);
+        }
+        return switch (pending.proposal().durability()) {
+            case QUORUM_FSYNC, LEADER_MEMORY -> new ProposalOutcome.Applied(offset, replies);
+            case LEADER_FSYNC, QUORUM_MEMORY -> new ProposalOutcome.Accepted(offset);
+        };
+    }
+
+    /// Takes a snapshot if one is due; returns true if it took one.
+    boolean snapshotIfDue() {
+        return snapshotScheduler.snapshotIfDue(stopped, largeCommandReader.isIncomplete(), nextOffset, lastEpoch, lastTimeMs, entryBytes);
+    }
+
+    /// Called when the node stops, on any thread, after the apply thread has stopped.
+    public void close() {
+        snapshotScheduler.close();
+    }
+
+    /// Returns the oldest journal position that this group's payloads need, or `fallback` if there
+    /// is none or the group is fenced.
+    public long oldestPayloadPosition(long fallback) {
+        return stopped || group.isFenced() ? fallback : payloads.oldestPosition(fallback);
+    }
+
+    /// See [StateMachine#livePayloadBytes()].
+    public long livePayloadBytes() {
+        return stopped || group.isFenced() ? 0 : machines.livePayloadBytes();
+    }
+
+    /// Finds the live payloads in the oldest records. Releases the records if there are none.
+    ///
+    /// @param max max total bytes of the records; the first record is always included
+    public RelocationStep planRelocation(long max) {
+        try {
+            List<PayloadRecord> records = payloads.oldestRecords(nextOffset - 1, max);
+            if (records.isEmpty()) {
+                return RelocationStep.NOT_NOW;
+            }
+            LivePayloads live = livePayloadsIn(records.getFirst().start(), records.getLast().end());
+            if (live.count() > 0) {
+                PayloadRelocation relocation = new PayloadRelocation(group, payloads, records, live, nextOffset - 1);
+                payloads.onRelocationStarted(relocation);
+                return new RelocationStep.Copy(relocation);
+            }
+            payloads.release(records);
+            group.onPayloadsReleased();
+            return RelocationStep.RELEASED;
+        } catch (RuntimeException | Error e) {
+            group.fence("planning a payload relocation", e);
+            return RelocationStep.NOT_NOW;
+        }
+    }
+
+    private LivePayloads livePayloadsIn(long from, long to) {
+        return LivePayloads.of(from, to, machines, group.largeCommands());
+    }
+
+    /// The result of examining the oldest records that hold payloads.
+    public sealed interface RelocationStep {
+        RelocationStep NOT_NOW = new NotNow();
+        RelocationStep RELEASED = new Released();
+
+        /// Nothing can be done yet.
+        record NotNow() implements RelocationStep {}
+
+        /// The records had no live payloads and were released.
+        record Released() implements RelocationStep {}
+
+        record Copy(PayloadRelocation relocation) implements RelocationStep {}
+    }
+
+    /// Returns the total entry bytes of a locally durable snapshot, or -1 if it does not exist. Any
+    /// thread.
+    public long entryBytesOf(OffsetAndEpoch snapshot) throws IOException {
+        return snapshots.has(snapshot) ? snapshots.entryBytes(snapshot) : -1;
+    }
+
+    /// Selects the payloads in an address range that the applied state needs. Examines at most
+    /// `span` bytes, which bounds the work and the memory. The range before the oldest live payload
+    /// is skipped in one step.
+    ///
+    /// @return null if applied entries are not synced yet: a power failure could undo the command
+    ///     that released a payload
+    public @Nullable PayloadTransferRange selectForTransfer(long from, long to, long span) {
+        if (log.positionAfter(nextOffset - 1) > group.journal.synced()) {
+            return null;
+        }
+        long end = Math.min(to, from + span);
+        LivePayloads range = livePayloadsIn(from, end);
+        if (range.count() == 0) {
+            end = Math.max(end, Math.min(to, machines.payloadsNeededFrom()));
+        }
+        // A restarted replica that is not the leader yet may have applied less than before, when it
+        // released payloads. Its whole log is committed before it becomes the leader.
+        long releaseOffset = group.isActiveLeader() ? -1 : log.endOffset().offset() - 1;
+        return new PayloadTransferRange(range, end, nextOffset - 1, releaseOffset, payloads);
+    }
+
+    /// See [SnapshotScheduler#pinFiles(OffsetAndEpoch)].
+    public @Nullable Map<String, Long> pinFiles(OffsetAndEpoch snapshot) throws IOException {
+        return snapshotScheduler.pinFiles(snapshot);
+    }
+
+    /// Renews the pin, because another node is still copying the files. Any thread.
+    public void pinFiles() {
+        snapshotScheduler.pinFiles();
+    }
+
+    /// Opens one of the snapshot's files by name.
+    public Disk.File openFile(String name) throws IOException {
+        return snapshots.openFile(name, machines.filesDirectories());
+    }
+
+    /// Logs how many live payloads are in the records that the replay found corrupt.
+    void logCorruptPayloads() {
+        if (group.isFenced()) {
+            return;
+        }
+        List<Long> ranges = payloads.corruptRanges();
+        for (int i = 0; i < ranges.size(); i += 2) {
+            int lost = livePayloadsIn(ranges.get(i), ranges.get(i + 1)).count();
+            if (lost > 0) {
+                LOG.error(
+                        "Raft group {}: a journal record with {} live payloads is corrupt; all other payloads are intact. They will be read from other replicas."
+                                + " Reading one that has no other replica fails with an error that identifies it: purge or delete it, or restore the data directory from a backup",
+                        group.name,
+                        lost);
+            } else {
+                LOG.warn(
+                        "Raft group {}: a journal record is corrupt, but none of its data is still needed",
+                        group.name);
+            }
+        }
+    }
+
+    public List<Long> digests() {
+        return machines.digests();
+    }
+
+    /// An outcome to deliver after the views are published. Either `pending` or `submission` is
+    /// set.
+    private record PendingReply(
+            @Nullable Pending pending, LocalGroup.@Nullable OutcomeListener submission, ProposalOutcome outcome) {
+
+        void complete(LocalGroup group, ProposalOutcome result) {
+            if (pending != null) {
+                group.pending.complete(pending, result);
+            } else if (submission != null) {
+                submission.onOutcome(result);
+            }
+        }
+    }
+
+    /// Passes a durable snapshot state to the driver, which registers it with the engine.
+    public interface SnapshotListener {
+        void onSnapshotWritten(OffsetAndEpoch id, long timeMs);
+    }
+}

@@ -1,0 +1,103 @@
+package io.mainstay.kernel.group.engine;
+
+import io.mainstay.kernel.group.GroupKind;
+
+import java.util.concurrent.TimeUnit;
+
+/// The scheduler's handle for a raft group with a replica on this node. Holds the shared
+/// [LocalGroup] and the current engine and applier, which a rebuild replaces.
+public final class GroupRunner {
+
+    private static final long MAX_WAIT_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    /// Max time that an idle group is skipped. This bounds how late it notices changes that are not
+    /// signaled, such as journal growth.
+    private static final long MAX_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final LocalGroup group;
+    private final GroupRebuilder rebuilder;
+    private volatile GroupEngine engine;
+    private volatile GroupApplier applier;
+    private boolean ready;
+
+    // Confined to the driver thread.
+    private long dueAt;
+    private long idleUntil;
+
+    public GroupRunner(LocalGroup group, GroupEngine engine, GroupApplier applier, RebuilderFactory rebuilderFactory) {
+        this.group = group;
+        this.engine = engine;
+        this.applier = applier;
+        this.rebuilder = rebuilderFactory.create(this::install);
+    }
+
+    /// Creates the group's rebuilder, given the callback that installs the new engine and applier.
+    interface RebuilderFactory {
+        GroupRebuilder create(GroupRebuilder.Installer installer);
+    }
+
+    private void install(GroupEngine newEngine, GroupApplier newApplier) {
+        engine = newEngine;
+        applier = newApplier;
+    }
+
+    public LocalGroup group() {
+        return group;
+    }
+
+    public GroupRebuilder rebuilder() {
+        return rebuilder;
+    }
+
+    public GroupEngine engine() {
+        return engine;
+    }
+
+    public GroupApplier applier() {
+        return applier;
+    }
+
+    /// Whether the driver may skip this group. Most groups are idle in most iterations, and polling
+    /// all their components would cost as much as the work of the active ones.
+    boolean isIdle(long now) {
+        return !group.active && now - idleUntil < 0;
+    }
+
+    /// Returns the time of the next iteration, unless an event comes first.
+    long dueAt() {
+        return dueAt;
+    }
+
+    /// Runs one driver iteration for this group.
+    void tick(long now) {
+        group.active = false;
+        long wait = Math.min(Math.min(engine.tick(), rebuilder.tick()), MAX_WAIT_NANOS);
+        dueAt = group.clock.nanoTime() + wait;
+        boolean staysActive = group.isFenced() || engine.needsSync();
+        idleUntil = staysActive ? now : now + Math.min(wait, MAX_IDLE_NANOS);
+    }
+
+    /// See [GroupApplier#applyCheapRound].
+    boolean applyCheap() {
+        return !ready || applier.applyCheapRound();
+    }
+
+    /// Returns true once, when the group first becomes [ready][LocalGroup#isReady] or
+    /// [broken][#isBroken]. Apply thread only.
+    boolean becomesReady() {
+        if (ready || !(group.isReady() || isBroken())) {
+            return false;
+        }
+        ready = true;
+        return true;
+    }
+
+    /// Whether the group is fenced and rebuilds do not help, so that the node starts without it.
+    /// Every other group depends on `meta`, which is therefore always waited for. Any thread.
+    public boolean isBroken() {
+        return group.info.kind() != GroupKind.META
+                && group.isFenced()
+                && !group.journal.hasFailed()
+                && (group.isPermanentlyFenced() || rebuilder.isFailingRepeatedly());
+    }
+}

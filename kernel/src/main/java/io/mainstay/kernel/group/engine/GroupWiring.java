@@ -1,0 +1,71 @@
+package io.mainstay.kernel.group.engine;
+
+import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.LargeCommands;
+import io.mainstay.kernel.group.log.JournalRaftLog;
+import io.mainstay.kernel.group.log.JournalStateStore;
+import io.mainstay.kernel.group.payload.PayloadCache;
+import io.mainstay.kernel.group.snapshot.SnapshotStore;
+import io.mainstay.kernel.group.transport.HoldRules;
+import io.mainstay.kernel.group.transport.PeerLink;
+
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.platform.Clock;
+
+/// Supplies the peer link, the settings and the replaceable components of a node's raft groups.
+/// Tests override parts of it.
+public class GroupWiring {
+
+    private final PeerLink link;
+    private final LargeCommands largeCommands = LargeCommands.withDefaults();
+
+    /// See [RaftGroups#setTimeoutFactor].
+    public volatile int timeoutFactor = 1;
+
+    public GroupWiring(PeerLink link) {
+        this.link = link;
+    }
+
+    public PeerLink link() {
+        return link;
+    }
+
+    /// Whether this node currently has no peers, so that no other node waits for its responses.
+    public boolean isStandalone() {
+        return link.peers().isEmpty();
+    }
+
+    public EngineTimeouts timeouts() {
+        return EngineTimeouts.DEFAULT;
+    }
+
+    public GroupClock newClock(int group, Clock clock) {
+        return new GroupClock(clock);
+    }
+
+    public HoldRules rules() {
+        return new HoldRules();
+    }
+
+    public PayloadCache newPayloadCache() {
+        return new PayloadCache(PayloadCache.DEFAULT_MAX_BYTES, PayloadCache.DEFAULT_EXTENTS_PER_RUN);
+    }
+
+    /// The same instance for all groups.
+    public LargeCommands largeCommands() {
+        return largeCommands;
+    }
+
+    /// Returns the voters of a group that has no log yet.
+    public InitialVoters initialVoters(NodeIdentity identity) {
+        return InitialVoters.soleVoter(identity);
+    }
+
+    public JournalRaftLog newLog(int group, Journal journal, SnapshotStore snapshots) {
+        return new JournalRaftLog(group, journal, snapshots);
+    }
+
+    public JournalStateStore newStateStore(int group, int nodeId, Journal journal) {
+        return new JournalStateStore(group, nodeId, journal);
+    }
+}

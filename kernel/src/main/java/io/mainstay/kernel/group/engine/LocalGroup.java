@@ -1,0 +1,634 @@
+package io.mainstay.kernel.group.engine;
+
+import io.mainstay.kernel.group.DiskQuorum;
+import io.mainstay.kernel.group.Durability;
+import io.mainstay.kernel.group.FollowerAcks;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.group.GroupCommit;
+import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.LargeCommands;
+import io.mainstay.kernel.group.NewerFormatException;
+import io.mainstay.kernel.group.PayloadStore;
+import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.group.ReplicaProgress;
+import io.mainstay.kernel.group.log.JournalRaftLog;
+import io.mainstay.kernel.group.payload.ChunkJoiningPayloadStore;
+import io.mainstay.kernel.group.payload.JournalPayloadStore;
+import io.mainstay.kernel.group.proposal.PendingProposals;
+import io.mainstay.kernel.group.proposal.ProposalAdmission;
+import io.mainstay.kernel.group.proposal.ProposalForwarder;
+import io.mainstay.kernel.group.transport.HoldRules;
+import io.mainstay.kernel.group.transport.RaftOutbox;
+
+import io.mainstay.common.Check;
+import io.mainstay.kernel.group.ProposalOutcome.Reason;
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.platform.Clock;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+
+/// The local replica of a raft group. Implements [RaftGroup] for domains, and holds the state that
+/// the group's [GroupEngine] (driver thread) and [GroupApplier] (apply thread) share.
+public final class LocalGroup implements RaftGroup {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalGroup.class);
+
+    public final GroupInfo info;
+    public final int id;
+    public final String name;
+    public final int nodeId;
+    public final Journal journal;
+    public final Clock clock;
+    final GroupClock time;
+    final Queue<Proposal> proposals = new ConcurrentLinkedQueue<>();
+    final Queue<ReadIndex.Read> readRequests = new ConcurrentLinkedQueue<>();
+    final Queue<Runnable> driverTasks = new ConcurrentLinkedQueue<>();
+    public final ProposalForwarder forwarder;
+    public final PendingProposals pending = new PendingProposals(this);
+    final List<LeadershipListener> listeners = new CopyOnWriteArrayList<>();
+    public final AtomicLong pendingBytes = new AtomicLong();
+    final long snapshotLogBytes;
+    private final RaftOutbox outbox;
+    private final ProposalAdmission admission;
+    public final HoldRules rules;
+    private final GroupCommit commit;
+    private final WorkSignal driverSignal;
+    private final WorkSignal applySignal;
+
+    /// Set when the engine is created; replaced by a rebuild.
+    public volatile @Nullable ReadIndex reads;
+
+    /// Replaced by a rebuild, on the driver thread.
+    public volatile JournalRaftLog log;
+
+    /// Replaced by a rebuild, on the driver thread.
+    public volatile JournalPayloadStore payloads;
+
+    /// The term that this replica leads, or -1. Written by the driver.
+    public volatile int leaderTerm = -1;
+
+    volatile boolean hasLiveLeader;
+
+    /// See [#followers()]. Written by the driver.
+    volatile List<ReplicaProgress> followers = List.of();
+
+    /// Whether an event occurred since the group's last driver iteration, see [GroupRunner#isIdle].
+    volatile boolean active = true;
+
+    /// The term whose leadership was reported to the listeners, or -1. All earlier terms are
+    /// applied. Written by the apply thread.
+    volatile int notifiedTerm = -1;
+
+    /// Whether this replica is the only voter. Written by the driver, with some delay.
+    public volatile boolean soleVoter = true;
+
+    public volatile DiskQuorum diskQuorum = DiskQuorum.OWN_DISK_DECIDES;
+
+    public volatile int term;
+    public volatile int leader = -1;
+    public volatile boolean stopping;
+    private volatile @Nullable Fence fence;
+    private volatile boolean rebuildAborted;
+
+    /// Set if the log has an intact entry in a format that this release cannot apply.
+    private volatile @Nullable NewerFormatException newerFormat;
+
+    /// See [RaftGroups#limitFormatLevel].
+    public volatile IntSupplier maxFormatLevel = () -> FormatLevel.NEWEST;
+
+    private volatile boolean closed;
+    volatile long applied = -1;
+    public volatile long snapshotOffset;
+
+    /// The offset after the last [Durability#LEADER_MEMORY] entry in the page cache, which a sole
+    /// voter may apply before the sync. Written by the driver.
+    public volatile long memoryOnlyEnd;
+
+    /// The last offset that the views include. After a rebuild the state machines lag behind it for
+    /// a while.
+    volatile long publishedOffset = -1;
+
+    /// The time of the last fetch by node, only for replicas whose log reaches this replica's
+    /// snapshot. Written by the driver.
+    public final Map<Integer, Long> fetchedAt = new ConcurrentHashMap<>();
+
+    public final FollowerAcks acks = new FollowerAcks();
+
+    /// Set when payloads were released and the driver has not yet released their journal records.
+    final AtomicBoolean payloadsReleased = new AtomicBoolean();
+
+    /// Number of rebuilds of the group. Written by the driver.
+    public volatile long rebuilds;
+
+    private final PayloadStore payloadStore;
+    private final LargeCommands largeCommands;
+
+    private final ApplyTaskQueue applyTasks = new ApplyTaskQueue(this::runCallback);
+
+    LocalGroup(
+            GroupInfo info,
+            int nodeId,
+            RaftGroupsConfig config,
+            Journal journal,
+            JournalRaftLog log,
+            JournalPayloadStore payloads,
+            Clock clock,
+            GroupClock time,
+            HoldRules rules,
+            RaftOutbox outbox,
+            long incarnation,
+            GroupCommit commit,
+            LargeCommands largeCommands,
+            WorkSignal driverSignal,
+            WorkSignal applySignal) {
+        this.info = info;
+        this.id = info.id();
+        this.name = info.name();
+        this.nodeId = nodeId;
+        this.snapshotLogBytes = config.snapshotLogBytes();
+        this.admission = new ProposalAdmission(this, config.maxPendingBytes());
+        this.journal = journal;
+        this.log = log;
+        this.payloads = payloads;
+        this.clock = clock;
+        this.time = time;
+        this.rules = rules;
+        this.outbox = outbox;
+        this.commit = commit;
+        this.largeCommands = largeCommands;
+        this.payloadStore = new ChunkJoiningPayloadStore(() -> this.payloads, largeCommands);
+        this.driverSignal = driverSignal;
+        this.applySignal = applySignal;
+        this.forwarder = new ProposalForwarder(this, outbox, config.maxPendingBytes(), incarnation);
+    }
+
+    @Override
+    public void execute(Runnable task, Runnable dropped) {
+        whenApplied(-1, task, reason -> dropped.run());
+    }
+
+    public String displayName(int node) {
+        return outbox.displayName(node);
+    }
+
+    @Override
+    public PayloadStore payloads() {
+        return payloadStore;
+    }
+
+    @Override
+    public LargeCommands largeCommands() {
+        return largeCommands;
+    }
+
+    @Override
+    public boolean acceptsLargeCommands() {
+        return maxFormatLevel.getAsInt() >= LargeCommands.LEVEL;
+    }
+
+    @Override
+    public GroupInfo info() {
+        return info;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public void propose(Proposal proposal) {
+        propose(proposal, false);
+    }
+
+    @Override
+    public void proposeFreeing(Proposal proposal) {
+        propose(proposal, true);
+    }
+
+    private void propose(Proposal proposal, boolean freeing) {
+        ProposalOutcome.Rejected rejected = checkAdmission(proposal, freeing);
+        if (rejected != null) {
+            proposal.completion().onComplete(rejected);
+            return;
+        }
+        enqueue(proposal);
+    }
+
+    @Override
+    public void submit(Proposal proposal, boolean freeing) {
+        Check.that(
+                proposal.durability() == Durability.QUORUM_FSYNC,
+                "a proposal with durability %s cannot be submitted",
+                proposal.durability());
+        if (soleVoter) {
+            propose(proposal, freeing);
+            return;
+        }
+        ProposalOutcome.Rejected rejected = admission.checkAvailable(proposal);
+        if (rejected != null) {
+            proposal.completion().onComplete(rejected);
+            return;
+        }
+        forwarder.add(proposal, freeing);
+        if (closed) {
+            forwarder.failAll("the node is stopping", true);
+        }
+        wakeDriver();
+    }
+
+    @Override
+    public void enableInlineCommit(Executor afterIteration) {
+        driverSignal.registerInlineWorker(afterIteration);
+    }
+
+    @Override
+    public GroupCommit groupCommit() {
+        return commit;
+    }
+
+    /// Queues a proposal that passed [#checkAdmission].
+    public void enqueue(Proposal proposal) {
+        pendingBytes.addAndGet(proposal.bytes());
+        proposals.add(proposal);
+        if (closed) {
+            // The node stopped after the admission check, so no other thread will drain the queue.
+            rejectQueuedProposals("the node is stopping");
+        }
+        wakeDriver();
+    }
+
+    /// See [ProposalAdmission#checkAppend].
+    public ProposalOutcome.@Nullable Rejected checkAdmission(Proposal proposal, boolean freeing) {
+        return admission.checkAppend(proposal, freeing);
+    }
+
+    @Override
+    public void awaitReadable(Runnable ready, Consumer<ProposalOutcome> failed) {
+        if (isFenced() || stopping) {
+            failed.accept(admission.unavailable());
+            return;
+        }
+        long deadline = clock.nanoTime() + ReadIndex.TIMEOUT_NANOS;
+        readRequests.add(new ReadIndex.Read(deadline, ready, failed));
+        if (closed) {
+            rejectQueuedReads(new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the node is stopping"));
+        }
+        wakeDriver();
+    }
+
+    /// Whether the group has a leader and, if this replica serves reads, it has published what that
+    /// leader had committed at first contact. Apply thread only.
+    boolean isReady() {
+        if (isActiveLeader()) {
+            return true;
+        }
+        boolean follows = leader >= 0 && leader != nodeId && !isFenced();
+        // Data groups are served by their leader, so startup need not wait for a follower that is
+        // still catching up.
+        return follows
+                && (info.kind() == GroupKind.QUEUES
+                        || log.hasLeaderHighWatermark() && applied + 1 >= log.committedEnd());
+    }
+
+    /// Whether this replica is the leader and has applied all earlier terms. Leader timestamps and
+    /// reads depend on that.
+    public boolean isActiveLeader() {
+        return activeLeaderTerm() >= 0;
+    }
+
+    /// Returns the term in which this replica accepts proposals, or -1.
+    public int activeLeaderTerm() {
+        int ledTerm = leaderTerm;
+        return notifiedTerm == ledTerm ? ledTerm : -1;
+    }
+
+    /// Runs `task` on the apply thread once `offset` is applied, or `failed` if that will not
+    /// happen in this process.
+    public void whenApplied(long offset, Runnable task, Consumer<String> failed) {
+        applyTasks.add(offset, task, failed);
+        if (closed) {
+            failApplyTasks("the node is stopping");
+        }
+        applySignal.wake();
+        if (isFenced()) {
+            wakeDriver();
+        }
+    }
+
+    boolean hasApplyTasks() {
+        return !applyTasks.isEmpty();
+    }
+
+    /// Runs the tasks that are due. Apply thread only.
+    void runApplyTasks() {
+        applyTasks.runDue(applied);
+    }
+
+    /// Reports the loss of leadership and fails the waiting tasks of a fenced group. Apply thread
+    /// only.
+    void onApplierStopped() {
+        notifyLeadershipLost(notifiedTerm);
+        failApplyTasks("raft group " + name + " is fenced");
+        wakeDriver();
+    }
+
+    void failApplyTasks(String reason) {
+        applyTasks.failAll(reason);
+    }
+
+    /// Apply thread only.
+    void notifyLeadershipGained(int gainedTerm) {
+        if (gainedTerm == leaderTerm) {
+            notifiedTerm = gainedTerm;
+            listeners.forEach(listener -> runCallback("leadership listener", () -> listener.onLeadershipGained(gainedTerm)));
+        }
+    }
+
+    /// Apply thread only.
+    void notifyLeadershipLost(int ledTerm) {
+        if (ledTerm >= 0 && ledTerm == notifiedTerm) {
+            notifiedTerm = -1;
+            listeners.forEach(listener -> runCallback("leadership listener", () -> listener.onLeadershipLost(ledTerm)));
+        }
+    }
+
+    /// Runs a domain's callback and logs its exception, which must affect neither the group nor
+    /// later callbacks.
+    public void runCallback(String description, Runnable callback) {
+        try {
+            callback.run();
+        } catch (RuntimeException e) {
+            LOG.error("Raft group {}: a service's {} failed; the group keeps running", name, description, e);
+        }
+    }
+
+    @Override
+    public boolean hasLiveLeader() {
+        return hasLiveLeader && !isFenced();
+    }
+
+    @Override
+    public List<ReplicaProgress> followers() {
+        return followers;
+    }
+
+    @Override
+    public boolean isReplicated() {
+        return !soleVoter;
+    }
+
+    @Override
+    public FollowerAcks followerAcks() {
+        return acks;
+    }
+
+    @Override
+    public GroupStatus status() {
+        Role role =
+                isFenced() || newerFormat != null
+                        ? Role.FENCED
+                        : isActiveLeader()
+                                ? Role.LEADER
+                                : leader < 0 || leader == nodeId ? Role.STARTING : Role.FOLLOWER;
+        ReadIndex index = reads;
+        if (role == Role.FOLLOWER && index != null && !index.voters().contains(nodeId)) {
+            role = Role.OBSERVER;
+        }
+        JournalRaftLog current = log;
+        return new GroupStatus(
+                id,
+                name,
+                role,
+                term,
+                leader,
+                index == null ? List.of(nodeId) : index.voters(),
+                applied,
+                current.committedEnd(),
+                current.endOffset().offset(),
+                snapshotOffset,
+                current.startOffset(),
+                pendingBytes.get(),
+                rebuilds,
+                current.appendedBytes());
+    }
+
+    @Override
+    public void addListener(LeadershipListener listener) {
+        whenApplied(
+                -1,
+                () -> {
+                    listeners.add(listener);
+                    // Use notifiedTerm: leaderTerm is set before earlier terms are applied.
+                    if (notifiedTerm >= 0) {
+                        listener.onLeadershipGained(notifiedTerm);
+                    }
+                },
+                reason -> listeners.add(listener));
+    }
+
+    /// Takes the group out of service; other groups keep running. Pending requests are failed here
+    /// and in the next iterations of the driver and the apply thread, which may be working on them.
+    ///
+    /// @param description the activity that failed, for the log
+    /// @param failedOffset the offset of the entry that could not be applied, or -1
+    void fence(String description, Throwable cause, long failedOffset) {
+        fence(new Fence(description, cause, failedOffset, false));
+    }
+
+    public void fence(String description, Throwable cause) {
+        fence(new Fence(description, cause, -1, false));
+    }
+
+    /// Takes the group out of service until the node is restarted.
+    void fencePermanently(String description, Throwable cause) {
+        fence(new Fence(description, cause, -1, true));
+    }
+
+    private void fence(Fence requested) {
+        synchronized (this) {
+            Fence before = fence;
+            if (before != null && (before.permanent || !requested.permanent)) {
+                return;
+            }
+            fence = requested;
+            leaderTerm = -1;
+        }
+        if (requested.permanent || journal.hasFailed()) {
+            LOG.error(
+                    "Raft group {} is fenced until the node is restarted, after a failure in {}: {}",
+                    name,
+                    requested.activity,
+                    requested.cause.toString());
+        } else {
+            LOG.error(
+                    "Raft group {} is fenced after a failure in {}; the other groups keep running",
+                    name,
+                    requested.activity,
+                    requested.cause);
+        }
+        failProposals("raft group " + name + " was fenced: " + requested.cause);
+        if (requested.permanent) {
+            forwarder.failAll("raft group " + name + " is fenced", true);
+        }
+        applySignal.wake();
+        wakeDriver();
+    }
+
+    public boolean isFenced() {
+        return fence != null;
+    }
+
+    @Override
+    public boolean isPermanentlyFenced() {
+        Fence current = fence;
+        return newerFormat != null || current != null && (current.permanent || rebuildAborted);
+    }
+
+    @Override
+    public long timeMs() {
+        return time.nowMs(soleVoter);
+    }
+
+    /// Handles an entry or snapshot that a later release wrote. The replica continues to replicate
+    /// and vote, but its views stop advancing and it does not lead. Apply thread only.
+    void onNewerFormat(NewerFormatException exception, long offset) {
+        if (newerFormat == null) {
+            newerFormat = exception;
+            LOG.error(
+                    "Raft group {} requires a later release at offset {}: {}. No data is corrupt: start the release that wrote it",
+                    name,
+                    offset,
+                    exception.getMessage());
+            notifyLeadershipLost(notifiedTerm);
+            failProposals("raft group " + name + " requires a later release");
+        }
+    }
+
+    public @Nullable NewerFormatException newerFormat() {
+        return newerFormat;
+    }
+
+    /// Marks the group as fenced with no further rebuild attempts. Driver thread only.
+    void abortRebuild() {
+        rebuildAborted = true;
+        forwarder.failAll("raft group " + name + " is fenced", true);
+    }
+
+    public @Nullable Fence fence() {
+        return fence;
+    }
+
+    /// Records the failure of a rebuild attempt. Driver thread only.
+    synchronized void onRebuildFailed(Throwable cause) {
+        Fence before = Check.present(fence, "group %d is not fenced", id);
+        fence = new Fence("its rebuild", cause, -1, before.permanent);
+    }
+
+    /// Switches to the rebuilt log and payloads, as after a node restart. The group is still
+    /// fenced. Driver thread only.
+    void resetStorage(JournalRaftLog newLog, JournalPayloadStore newPayloads) {
+        log = newLog;
+        payloads = newPayloads;
+        leaderTerm = -1;
+        leader = -1;
+        memoryOnlyEnd = 0;
+    }
+
+    /// Returns the rebuilt group to service. Returns false if it was fenced permanently meanwhile.
+    /// Driver thread only.
+    synchronized boolean unfence() {
+        Fence before = Check.present(fence, "group %d is not fenced", id);
+        if (before.permanent) {
+            return false;
+        }
+        fence = null;
+        rebuilds++;
+        return true;
+    }
+
+    /// Fails all remaining and future requests. Call after the threads have stopped.
+    public void close() {
+        closed = true;
+        failProposals("the node is stopping");
+        forwarder.failAll("the node is stopping", true);
+        failApplyTasks("the node is stopping");
+        ProposalOutcome stopped = new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the node is stopping");
+        ReadIndex index = reads;
+        if (index != null) {
+            index.failAll(stopped);
+        }
+        rejectQueuedReads(stopped);
+    }
+
+    /// Fails all pending proposals: appended ones as unknown, queued ones as rejected.
+    void failProposals(String reason) {
+        rejectQueuedProposals(reason);
+        pending.failAll(reason);
+    }
+
+    private void rejectQueuedProposals(String reason) {
+        for (Proposal p = proposals.poll(); p != null; p = proposals.poll()) {
+            complete(p, new ProposalOutcome.Rejected(Reason.UNAVAILABLE, reason));
+        }
+    }
+
+    void rejectQueuedReads(ProposalOutcome outcome) {
+        for (ReadIndex.Read read = readRequests.poll(); read != null; read = readRequests.poll()) {
+            ReadIndex.Read rejected = read;
+            runCallback("read callback", () -> rejected.failed().accept(outcome));
+        }
+    }
+
+    public void complete(Proposal proposal, ProposalOutcome outcome) {
+        pendingBytes.addAndGet(-proposal.bytes());
+        runCallback("proposal callback", () -> proposal.completion().onComplete(outcome));
+    }
+
+    /// Marks the group as active and wakes the driver. Any thread.
+    public void wakeDriver() {
+        active = true;
+        driverSignal.wake();
+    }
+
+    /// Runs a task in the group's next driver iteration. Any thread.
+    public void runOnDriver(Runnable task) {
+        driverTasks.add(task);
+        wakeDriver();
+    }
+
+    /// Notifies the driver that payloads need less of the journal than before. Any thread.
+    public void onPayloadsReleased() {
+        payloadsReleased.set(true);
+        wakeDriver();
+    }
+
+    /// Receives the outcome of a proposal that waits for its log entry.
+    public interface OutcomeListener {
+        void onOutcome(ProposalOutcome outcome);
+    }
+
+    /// The reason why a group is out of service.
+    ///
+    /// @param failedOffset the offset of the entry that could not be applied, or -1
+    /// @param permanent whether only a restart of the node can help
+    public record Fence(String activity, Throwable cause, long failedOffset, boolean permanent) {}
+}

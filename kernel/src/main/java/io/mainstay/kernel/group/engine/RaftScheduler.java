@@ -1,0 +1,446 @@
+package io.mainstay.kernel.group.engine;
+
+import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.group.log.JournalSyncPolicy;
+import io.mainstay.kernel.group.payload.PayloadRelocator;
+import io.mainstay.kernel.group.proposal.CommitLinger;
+import io.mainstay.kernel.group.snapshot.BackupFilePin;
+import io.mainstay.kernel.group.transport.IoPoller;
+import io.mainstay.kernel.group.transport.RaftOutbox;
+
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.kernel.journal.Journal.JournalFailedException;
+import io.mainstay.platform.Platform;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/// Runs the threads of a node's raft groups: the driver, the sync thread, the apply thread and the
+/// segment preallocator.
+///
+/// ```
+/// propose → driver: append, poll, flush → sync thread: fdatasync → apply thread: apply, publish, reply
+/// ```
+/// The driver keeps working during a sync; what arrives meanwhile forms the next group commit.
+/// Under light load the driver syncs and applies its writes itself, see [#driveAndSync]. A sole
+/// voter's [Durability#LEADER_MEMORY] entries go straight from the driver to the apply thread. They
+/// are synced with other entries, or after a delay ([JournalSyncPolicy]).
+public final class RaftScheduler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RaftScheduler.class);
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// Max bytes that the driver syncs and applies inline: about what it appends in the time that
+    /// another thread needs to wake up.
+    private static final int MAX_INLINE_BYTES = 64 << 10;
+
+    /// If most syncs take longer than this, the sync thread does them, so that the driver can keep
+    /// working.
+    private static final long FAST_SYNC_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
+    private static final int MAX_SLOW_SYNCS = 16;
+
+    /// An inline iteration does not wake the driver thread if that thread's timer is at most this
+    /// late. The engines count in milliseconds, so a deadline shifts slightly with each iteration.
+    private static final long TICK_TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
+
+    /// The same tolerance for the deadline of lingering commands.
+    private static final long COMMIT_TOLERANCE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    private final Platform platform;
+    private final Journal journal;
+    private final GroupWiring wiring;
+    private final List<GroupRunner> hosted;
+    private final Runnable onGroupReady;
+    public final WorkSignal driverSignal = new WorkSignal();
+    public final WorkSignal syncSignal = new WorkSignal();
+    public final WorkSignal applySignal = new WorkSignal();
+    public final CommitLinger commitLinger;
+    private final WorkSignal preallocateSignal = new WorkSignal();
+    private final Queue<Runnable> driverTasks = new ConcurrentLinkedQueue<>();
+
+    /// The groups that were not idle in the driver's current iteration.
+    private final List<GroupRunner> ticked = new ArrayList<>();
+
+    private final RaftOutbox outbox;
+    private final JournalSyncPolicy syncPolicy;
+    private final PayloadRelocator relocator;
+    private final BackupFilePin filePin;
+
+    /// Whether a sync must wake the driver. A sole voter's driver has nothing to do after most
+    /// syncs, and a wake-up costs as much as the work itself.
+    private volatile boolean driverWaitsForSync;
+
+    /// Whether anything besides the outbox waits for a sync. Guarded by the driver's lock.
+    private boolean groupsWaitForSync;
+
+    /// Incremented by each slow sync and decremented by each fast one, between 0 and
+    /// [#MAX_SLOW_SYNCS]. A count is used instead of the total time: on a busy machine a thread
+    /// sometimes waits for the CPU, and a second thread would have to wait too.
+    private volatile int slowSyncs;
+
+    /// The time at which the driver thread runs if it is not woken earlier.
+    private volatile long driverDueAt;
+
+    /// The time at which the raft groups need their next iteration. Guarded by the driver's lock.
+    private long nextTickAt;
+
+    /// Whether commands were lingering after the last iteration, and until when. Guarded by the
+    /// driver's lock.
+    private boolean lingering;
+
+    private long commitAt;
+
+    /// The deadline of an inline worker's timer for lingering commands; in the past if there is
+    /// none. That timer wakes no thread if the target is reached earlier. Guarded by the driver's
+    /// lock.
+    private long inlineTimerAt;
+
+    /// @param hosted the groups with a replica on this node; the list may grow
+    /// @param onGroupReady runs when one of them first becomes ready
+    public RaftScheduler(
+            RaftGroupsConfig config,
+            Platform platform,
+            Journal journal,
+            GroupWiring wiring,
+            List<GroupRunner> hosted,
+            Runnable onGroupReady) {
+        this.platform = platform;
+        this.journal = journal;
+        this.wiring = wiring;
+        this.hosted = hosted;
+        this.onGroupReady = onGroupReady;
+        this.outbox = new RaftOutbox(wiring.link(), journal);
+        // No inline workers if other nodes wait for the driver.
+        driverSignal.allowInlineWork(wiring::isStandalone, this::driveInline);
+        this.commitLinger = new CommitLinger(platform.clock(), driverSignal::wake);
+        this.syncPolicy = new JournalSyncPolicy(journal, platform.clock());
+        this.relocator = new PayloadRelocator(config, platform, journal, driverSignal);
+        this.filePin = new BackupFilePin(journal, driverSignal, applySignal);
+    }
+
+    public RaftOutbox outbox() {
+        return outbox;
+    }
+
+    public PayloadRelocator relocator() {
+        return relocator;
+    }
+
+    public BackupFilePin filePin() {
+        return filePin;
+    }
+
+    /// Runs a task in the driver's next iteration, and ticks all groups in it.
+    public void runOnDriver(Runnable task) {
+        runForOneGroup(
+                () -> {
+                    task.run();
+                    activateAll();
+                });
+    }
+
+    /// Like [#runOnDriver], for a task that itself marks its group as [active][LocalGroup#active].
+    public void runForOneGroup(Runnable task) {
+        driverTasks.add(task);
+        driverSignal.wake();
+    }
+
+    public void start() {
+        Runnable driving = () -> runLoop(driverSignal, this::driverIteration);
+        IoPoller poller = wiring.link().ioPoller();
+        if (poller == null) {
+            platform.threads().start("mainstay-driver", driving);
+        } else {
+            driverSignal.setPoller(poller);
+            poller.runDriver(driving);
+        }
+        platform.threads().start("mainstay-sync", () -> runLoop(syncSignal, this::syncIteration));
+        platform.threads().start("mainstay-apply", () -> runLoop(applySignal, this::applyIteration));
+        journal.enableAsyncPreallocation(preallocateSignal::wake);
+        platform.threads().start("mainstay-spares", () -> runLoop(preallocateSignal, this::prepareJournal));
+    }
+
+    private long prepareJournal() {
+        journal.preallocate();
+        return IDLE_NANOS;
+    }
+
+    private void runLoop(WorkSignal signal, LongSupplier loop) {
+        signal.onThreadStarted();
+        try {
+            while (!signal.isStopping()) {
+                long wait = signal.runIteration(loop);
+                signal.await(Math.min(wait, IDLE_NANOS));
+            }
+            signal.runIteration(loop);
+        } catch (RuntimeException | Error e) {
+            // Each iteration handles its expected failures. After any other, no caller may be left
+            // waiting.
+            String name = Thread.currentThread().getName();
+            LOG.error("Thread {} died and all raft groups are out of service; restart the node", name, e);
+            hosted.forEach(runner -> runner.group().fencePermanently("thread " + name, e));
+            commitLinger.close();
+        } finally {
+            signal.onThreadStopped();
+        }
+    }
+
+    long driverIteration() {
+        driveAndSync();
+        driverDueAt = lacksCommitTimer() && commitAt - nextTickAt < 0 ? commitAt : nextTickAt;
+        long wait = driverDueAt - platform.clock().nanoTime();
+        // An inline worker needs no wake-up to run its iteration.
+        return wiring.isStandalone() ? wait : Math.min(wait, commitLinger.nanosUntilExpected());
+    }
+
+    /// Whether commands are lingering and no inline worker has a timer for their deadline.
+    private boolean lacksCommitTimer() {
+        return lingering
+                && (Math.abs(commitAt - inlineTimerAt) > COMMIT_TOLERANCE_NANOS
+                        || inlineTimerAt - platform.clock().nanoTime() <= 0);
+    }
+
+    /// Runs a driver iteration on a thread that proposed something, see
+    /// [RaftGroup#enableInlineCommit].
+    private void driveInline() {
+        try {
+            long wait = driveAndSync();
+            if (wait <= 0) {
+                driverSignal.wake();
+            } else if (!scheduleInlineCommit() || nextTickAt - driverDueAt < -TICK_TOLERANCE_NANOS) {
+                driverSignal.wakeThread();
+            }
+        } catch (RuntimeException | Error e) {
+            LOG.error("A driver iteration failed and all raft groups are out of service; restart the node", e);
+            hosted.forEach(runner -> runner.group().fencePermanently("a driver iteration", e));
+        }
+    }
+
+    /// Ensures that a timer covers the deadline of lingering commands. Returns false if the driver
+    /// thread must be woken for that.
+    private boolean scheduleInlineCommit() {
+        if (!lingering) {
+            driverSignal.cancelInlineTimer();
+            inlineTimerAt = commitAt;
+        } else if (lacksCommitTimer()) {
+            if (!driverSignal.scheduleInlineTimer(commitAt - platform.clock().nanoTime())) {
+                return commitAt - driverDueAt >= -COMMIT_TOLERANCE_NANOS;
+            }
+            inlineTimerAt = commitAt;
+        }
+        return true;
+    }
+
+    /// Runs a driver iteration, then syncs and applies inline if the data is small and syncs are
+    /// fast. Waking two threads for a few messages costs more than the messages.
+    ///
+    /// If other nodes wait for the driver's responses, it still syncs inline, since most responses
+    /// wait for the sync anyway. But it applies only commands that are known to be cheap, because
+    /// others may take seconds.
+    public long driveAndSync() {
+        long wait = drive();
+        boolean small = hasFewUnsyncedBytes();
+        boolean inline = small && slowSyncs <= MAX_SLOW_SYNCS / 2;
+        if (!inline || !syncSignal.tryRunInline(this::syncAndSend)) {
+            syncSignal.wakeIfPending();
+        }
+        boolean applied =
+                wiring.isStandalone()
+                        ? inline && applySignal.tryRunInline(this::applyInline)
+                        : small && applySignal.tryRunInline(this::applyCheap);
+        if (!applied) {
+            applySignal.wakeIfPending();
+        }
+        return wait;
+    }
+
+    /// Syncs on the driver, and sends the held frames immediately instead of in another iteration.
+    private void syncAndSend() {
+        driverWaitsForSync = groupsWaitForSync;
+        syncJournal();
+        if (outbox.hasHeldFrames() && outbox.sendSynced()) {
+            activateAll();
+            driverSignal.wake();
+        }
+        if (outbox.hasHeldFrames()) {
+            driverWaitsForSync = true;
+        }
+    }
+
+    public long drive() {
+        long syncedBefore = journal.synced();
+        if (commitLinger.commitIfDue()) {
+            // This iteration consumes the wake-up that the proposers just signaled.
+            driverSignal.consumeSignal();
+        }
+        for (Runnable task = driverTasks.poll(); task != null; task = driverTasks.poll()) {
+            task.run();
+        }
+        long wait = IDLE_NANOS;
+        long now = platform.clock().nanoTime();
+        ticked.clear();
+        for (GroupRunner runner : hosted) {
+            if (!runner.isIdle(now)) {
+                runner.tick(now);
+                ticked.add(runner);
+            }
+            wait = Math.min(wait, runner.dueAt() - now);
+        }
+        relocator.tick();
+        try {
+            journal.flush();
+            ticked.forEach(runner -> runner.engine().onJournalFlushed());
+        } catch (JournalFailedException e) {
+            hosted.forEach(runner -> runner.group().fencePermanently("the journal", e));
+        }
+        boolean unreachable = outbox.sendSynced();
+        if (unreachable) {
+            activateAll();
+        }
+        groupsWaitForSync = relocator.isWaitingForSync() || anyTicked(GroupEngine::isWaitingForSync);
+        driverWaitsForSync = groupsWaitForSync || outbox.hasHeldFrames();
+        long untilSync = syncPolicy.nanosUntilSync(driverWaitsForSync || anyTicked(GroupEngine::needsSync));
+        if (untilSync <= 0) {
+            syncSignal.markPending();
+        } else {
+            wait = Math.min(wait, untilSync);
+        }
+        // An unreachable node produces an error response for the engine. Also, a sync may have
+        // finished before `driverWaitsForSync` was set.
+        boolean runAgain = unreachable || driverWaitsForSync && journal.synced() > syncedBefore;
+        return scheduleNext(runAgain ? 0 : Math.max(0, wait));
+    }
+
+    /// @param wait nanoseconds until the raft groups need their next iteration
+    /// @return nanoseconds until that iteration or the next commit, whichever comes first
+    private long scheduleNext(long wait) {
+        long untilCommit = commitLinger.nanosUntilDue();
+        long now = platform.clock().nanoTime();
+        nextTickAt = now + wait;
+        lingering = untilCommit != Long.MAX_VALUE;
+        commitAt = lingering ? now + untilCommit : now;
+        return Math.clamp(untilCommit, 0, wait);
+    }
+
+    private void activateAll() {
+        hosted.forEach(runner -> runner.group().active = true);
+    }
+
+    /// Tests only the groups ticked in this iteration: a group that waits for a sync is never idle.
+    private boolean anyTicked(Predicate<GroupEngine> condition) {
+        for (GroupRunner runner : ticked) {
+            if (condition.test(runner.engine())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Runs an iteration of the sync thread, which also applies small amounts inline.
+    private long syncIteration() {
+        boolean small = hasFewUnsyncedBytes() && wiring.isStandalone();
+        long wait = syncJournal();
+        if (!small || !applySignal.tryRunInline(this::applyInline)) {
+            applySignal.wakeIfPending();
+        }
+        return wait;
+    }
+
+    private boolean hasFewUnsyncedBytes() {
+        return journal.end() - journal.synced() <= MAX_INLINE_BYTES;
+    }
+
+    public long syncJournal() {
+        try {
+            long before = journal.synced();
+            long start = platform.clock().nanoTime();
+            if (!journal.hasFailed() && journal.sync() > before) {
+                boolean fast = platform.clock().nanoTime() - start <= FAST_SYNC_NANOS;
+                slowSyncs = Math.clamp(slowSyncs + (fast ? -1 : 1), 0, MAX_SLOW_SYNCS);
+                if (hasUnappliedCommits()) {
+                    applySignal.markPending();
+                }
+                if (driverWaitsForSync) {
+                    driverSignal.wake();
+                }
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            LOG.error("Journal sync failed; all raft groups reject writes until the node is restarted", e);
+            hosted.forEach(runner -> runner.group().fencePermanently("a journal sync", e));
+        }
+        return IDLE_NANOS;
+    }
+
+    /// Whether a group has committed entries to apply. What a leader has just synced is usually not
+    /// committed yet; the driver signals when it is.
+    private boolean hasUnappliedCommits() {
+        for (GroupRunner runner : hosted) {
+            if (runner.group().log.committedEnd() > runner.group().applied + 1) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Applies entries, but leaves snapshots and relocation to the apply thread, which checks them
+    /// once a second.
+    private void applyInline() {
+        boolean more = false;
+        for (GroupRunner runner : hosted) {
+            more |= applyRound(runner);
+        }
+        if (more) {
+            applySignal.wake();
+        }
+    }
+
+    private void applyCheap() {
+        boolean more = false;
+        for (GroupRunner runner : hosted) {
+            more |= runner.applyCheap();
+        }
+        if (more) {
+            applySignal.wake();
+        }
+    }
+
+    public long applyIteration() {
+        boolean more = false;
+        boolean snapshotTaken = false;
+        for (GroupRunner runner : hosted) {
+            more |= applyRound(runner);
+            // At most one snapshot per iteration; the next group follows in the next one.
+            snapshotTaken = snapshotTaken || !filePin.isPinned() && runner.applier().snapshotIfDue();
+        }
+        more |= !filePin.isPinned() && relocator.startIfDue(hosted);
+        return more || snapshotTaken ? 0 : IDLE_NANOS;
+    }
+
+    private boolean applyRound(GroupRunner runner) {
+        boolean more = runner.applier().applyRound();
+        if (runner.becomesReady()) {
+            runner.applier().logCorruptPayloads();
+            onGroupReady.run();
+        }
+        return more;
+    }
+
+    /// Stops the threads in order.
+    public void stop() {
+        for (WorkSignal signal : List.of(driverSignal, syncSignal, applySignal, preallocateSignal)) {
+            if (!signal.stop()) {
+                LOG.warn("A raft thread did not stop within 10 s");
+            }
+        }
+    }
+}

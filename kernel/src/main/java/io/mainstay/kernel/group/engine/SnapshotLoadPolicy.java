@@ -1,0 +1,68 @@
+package io.mainstay.kernel.group.engine;
+
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.NewerFormatException;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroups;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+
+/// Decides what happens at startup to a raft group whose snapshot cannot be loaded.
+///
+/// The group is fenced and the node serves the other groups. Its files and journal records are
+/// kept. The start fails instead in two cases:
+/// - The group is `meta`, on which all others depend.
+/// - The file is corrupt and the group has other voters. They serve all of it, while this node
+///   would serve only a part.
+public final class SnapshotLoadPolicy {
+
+    private static final String LOADING = "loading its snapshot";
+
+    private SnapshotLoadPolicy() {}
+
+    /// Loads the latest snapshot; returns the failure, or `null` on success.
+    ///
+    /// @throws IOException if a later release wrote the snapshot
+    public static @Nullable Throwable restore(GroupApplier applier) throws IOException {
+        try {
+            applier.restore();
+            return null;
+        } catch (NewerFormatException e) {
+            throw new IOException(
+                    "raft group %s: %s; start the release that wrote it"
+                            .formatted(applier.group().name, e.getMessage()),
+                    e);
+        } catch (IOException | RuntimeException | StackOverflowError e) {
+            return e;
+        }
+    }
+
+    /// Fences the group until the next start. Its engine must exist, so that the voters are known.
+    ///
+    /// @throws IOException if the node must not start without the group
+    public static void fence(LocalGroup group, Throwable cause) throws IOException {
+        boolean corrupt = cause instanceof IOException;
+        if (group.info.kind() == GroupKind.META || (corrupt && !group.soleVoter)) {
+            throw corrupt ? (IOException) cause : loadFailure(group, cause);
+        }
+        group.fencePermanently(LOADING, cause);
+    }
+
+    /// Fails if a group's snapshot could not be loaded: a backup of the node would be incomplete.
+    public static void requireLoaded(RaftGroups groups) throws IOException {
+        for (RaftGroup hosted : groups.hosted()) {
+            LocalGroup group = (LocalGroup) hosted;
+            LocalGroup.Fence fence = group.fence();
+            if (fence != null && fence.activity().equals(LOADING)) {
+                throw loadFailure(group, fence.cause());
+            }
+        }
+    }
+
+    private static IOException loadFailure(LocalGroup group, Throwable cause) {
+        return new IOException(
+                "raft group %s cannot load its snapshot: %s".formatted(group.name, cause), cause);
+    }
+}

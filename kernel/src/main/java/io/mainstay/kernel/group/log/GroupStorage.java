@@ -1,0 +1,261 @@
+package io.mainstay.kernel.group.log;
+
+import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.engine.EngineAccess;
+import io.mainstay.kernel.group.engine.EngineClock;
+import io.mainstay.kernel.group.engine.EngineMessageQueue;
+import io.mainstay.kernel.group.engine.FetchExpirationService;
+import io.mainstay.kernel.group.engine.GroupEngine;
+import io.mainstay.kernel.group.engine.GroupWiring;
+import io.mainstay.kernel.group.engine.InitialVoters;
+import io.mainstay.kernel.group.engine.LocalGroup;
+import io.mainstay.kernel.group.engine.QuorumMembership;
+import io.mainstay.kernel.group.engine.ReadIndex;
+import io.mainstay.kernel.group.engine.WorkSignal;
+import io.mainstay.kernel.group.payload.JournalPayloadStore;
+import io.mainstay.kernel.group.payload.PayloadCache;
+import io.mainstay.kernel.group.proposal.ForwardedProposalHandler;
+import io.mainstay.kernel.group.snapshot.SnapshotFetcher;
+import io.mainstay.kernel.group.snapshot.SnapshotStore;
+import io.mainstay.kernel.group.transport.HoldRules;
+import io.mainstay.kernel.group.transport.PeerChannel;
+import io.mainstay.kernel.group.transport.RaftFrameDispatcher;
+import io.mainstay.kernel.group.transport.RaftOutbox;
+
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.kernel.journal.RecordType;
+import io.mainstay.platform.Platform;
+
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.raft.KafkaRaftClient;
+import org.apache.kafka.server.common.KRaftVersion;
+import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.apache.kafka.snapshot.RecordsSnapshotWriter;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// The persistent parts of a raft group: snapshots, log, payloads and election state. They are
+/// opened before the engine starts.
+public record GroupStorage(
+        int id, SnapshotStore snapshots, JournalRaftLog log, JournalPayloadStore payloads, JournalStateStore store) {
+
+    /// @param bootstrappedHere whether this node bootstrapped the group, in which case a snapshot
+    ///     always exists
+    public static GroupStorage open(
+            int id,
+            int nodeId,
+            boolean bootstrappedHere,
+            Platform platform,
+            Journal journal,
+            PayloadCache cache,
+            GroupWiring wiring)
+            throws IOException {
+        SnapshotStore snapshots = new SnapshotStore(platform.disk(), id, bootstrappedHere);
+        return new GroupStorage(
+                id,
+                snapshots,
+                wiring.newLog(id, journal, snapshots),
+                new JournalPayloadStore(id, journal, cache),
+                wiring.newStateStore(id, nodeId, journal));
+    }
+
+    /// Returns the handler that replays the group's journal records.
+    public Journal.ReplayHandler replay() {
+        return new RecordReplay();
+    }
+
+    private final class RecordReplay implements Journal.ReplayHandler {
+
+        @Override
+        public void onRecord(
+                RecordType type,
+                int group,
+                long baseOffset,
+                long lastOffset,
+                int epoch,
+                long recordEnd,
+                ByteBuffer payload) {
+            switch (type) {
+                case BATCH, TRUNCATE, START_AT, RESET_TO_SNAPSHOT -> {
+                    log.onReplay(type, baseOffset, lastOffset, epoch, recordEnd, payload);
+                    payloads.onReplay(type, baseOffset, lastOffset, recordEnd, payload);
+                }
+                case BODIES -> payloads.onReplay(type, baseOffset, lastOffset, recordEnd, payload);
+                case ELECTION_STATE -> store.onReplay(payload);
+                case SYNC_MARK, CLEAN_STOP, SEGMENT_END -> {}
+            }
+        }
+
+        /// Tolerates corruption in records that are needed only for their payloads: relocated
+        /// blocks, and batches below the snapshot. Such a batch must still have intact entry
+        /// lengths, because earlier addresses are derived from them.
+        @Override
+        public boolean onCorruptRecord(
+                RecordType type,
+                int group,
+                long baseOffset,
+                long lastOffset,
+                int epoch,
+                long recordEnd,
+                ByteBuffer payload) {
+            return switch (type) {
+                case BODIES -> {
+                    payloads.onCorruptBlock(baseOffset, lastOffset);
+                    yield true;
+                }
+                case BATCH -> {
+                    boolean tolerable =
+                            lastOffset < snapshots.latest().map(OffsetAndEpoch::offset).orElse(0L)
+                                    && BatchLayoutCheck.isIntact(payload, baseOffset, lastOffset, epoch);
+                    if (tolerable) {
+                        onRecord(type, group, baseOffset, lastOffset, epoch, recordEnd, payload);
+                        payloads.onCorruptBatch(recordEnd);
+                    }
+                    yield tolerable;
+                }
+                case TRUNCATE,
+                        START_AT,
+                        RESET_TO_SNAPSHOT,
+                        ELECTION_STATE,
+                        SYNC_MARK,
+                        CLEAN_STOP,
+                        SEGMENT_END ->
+                        false;
+            };
+        }
+    }
+
+    /// Whether an earlier release, which does not know this kind of group, ran on the directory. It
+    /// deletes the group's snapshots and releases its records. No data is lost: the group accepts
+    /// no writes until all nodes support it.
+    public boolean wasDeletedByEarlierRelease() {
+        return GroupKind.of(id) == GroupKind.SINGLE
+                && snapshots.latest().isEmpty()
+                && log.startOffset() > 0;
+    }
+
+    /// Discards the log and the payloads, as if the group had never been hosted here.
+    public void reset() {
+        log.resetToSnapshot(SnapshotStore.INITIAL);
+        payloads.discardAll();
+    }
+
+    /// Writes the initial voter set at a node's first start, as the snapshot before the first
+    /// entry. A standalone node has one voter; storing it lets the group grow later without
+    /// reformatting.
+    public void bootstrapIfNew(InitialVoters initialVoters) {
+        if (snapshots.latest().isEmpty()) {
+            writeInitialSnapshot(SnapshotStore.INITIAL, initialVoters);
+        }
+    }
+
+    /// Writes the manifest of the group's initial snapshot. If its offset is not 0, the caller must
+    /// write the state first.
+    public void writeInitialSnapshot(OffsetAndEpoch id, InitialVoters initialVoters) {
+        try (RecordsSnapshotWriter<ByteBuffer> writer =
+                new RecordsSnapshotWriter.Builder()
+                        .setRawSnapshotWriter(snapshots.writer(id))
+                        .setKraftVersion(KRaftVersion.KRAFT_VERSION_1)
+                        .setVoterSet(Optional.of(initialVoters.toVoterSet()))
+                        .build(EntrySerde.INSTANCE)) {
+            writer.freeze();
+        }
+    }
+
+    public GroupEngine newEngine(
+            LocalGroup group,
+            NodeIdentity identity,
+            InitialVoters initialVoters,
+            Platform platform,
+            RaftOutbox outbox,
+            GroupWiring wiring,
+            WorkSignal applySignal,
+            AtomicBoolean snapshotFetchInFlight) {
+        EngineMessageQueue queue = new EngineMessageQueue();
+        FetchExpirationService expirations = new FetchExpirationService(platform.clock());
+        long incarnation = platform.random().nextLong();
+        HoldRules rules = wiring.rules();
+        SnapshotFetcher snapshotFetcher =
+                new SnapshotFetcher(
+                        group,
+                        payloads,
+                        snapshots,
+                        wiring.link().bulk(),
+                        platform.threads(),
+                        snapshotFetchInFlight);
+        EngineClock time =
+                new EngineClock(
+                        platform.clock(), wiring.timeouts().fetchMs(), () -> wiring.timeoutFactor);
+        BatchMemoryPool memoryPool = new BatchMemoryPool();
+        PeerChannel channel =
+                new PeerChannel(group, store, outbox, rules, initialVoters, incarnation, snapshotFetcher, time);
+        KafkaRaftClient<ByteBuffer> client =
+                EngineAccess.newClient(
+                        identity.nodeId(),
+                        identity.directoryId(),
+                        channel,
+                        queue,
+                        log,
+                        memoryPool,
+                        time,
+                        expirations,
+                        wiring.timeouts(),
+                        identity.clusterId(),
+                        initialVoters.endpointsOf(identity.nodeId()),
+                        initialVoters.bootstrapAddresses(),
+                        "group " + id,
+                        platform.random());
+        channel.attach(client);
+        queue.setDropFilter(message -> EngineAccess.isFromFormerVoter(message, client));
+        log.setControlRecordListener(
+                new JournalRaftLog.ControlRecordListener() {
+                    @Override
+                    public void onTruncated(long end) {
+                        EngineAccess.rewindControlRecords(client, end);
+                        if (end < 0) {
+                            group.forwarder.onSnapshotInstalled();
+                        }
+                    }
+
+                    @Override
+                    public void onDataAppended(long from, long to) {
+                        EngineAccess.skipControlRecords(client, from, to);
+                    }
+                });
+        client.initialize(Map.of(), store, new Metrics(), ignored -> {});
+        ReadIndex reads =
+                new ReadIndex(
+                        group,
+                        client,
+                        () -> EngineAccess.voters(client),
+                        outbox,
+                        rules,
+                        incarnation);
+        GroupEngine engine =
+                new GroupEngine(
+                        group,
+                        queue,
+                        client,
+                        memoryPool,
+                        time,
+                        new RaftFrameDispatcher(
+                                channel,
+                                reads,
+                                group.forwarder,
+                                new ForwardedProposalHandler(group, outbox),
+                                new QuorumMembership(group, client, channel, identity.clusterId(), time),
+                                expirations),
+                        store,
+                        snapshots,
+                        applySignal);
+        group.reads = reads;
+        group.soleVoter = reads.isOnlyVoter();
+        client.register(engine);
+        return engine;
+    }
+}

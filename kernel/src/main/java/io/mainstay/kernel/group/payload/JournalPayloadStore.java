@@ -1,0 +1,627 @@
+package io.mainstay.kernel.group.payload;
+
+import io.mainstay.kernel.group.PayloadStore;
+import io.mainstay.kernel.group.log.BatchRef;
+
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.kernel.journal.RecordType;
+import io.mainstay.kernel.journal.UncheckedRange;
+
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/// The [PayloadStore] of one raft group: an index of the journal records that hold payloads,
+/// including records that are no longer part of the raft log. Their address ranges do not overlap.
+///
+/// At startup, the replay collects the journal's batches. Their addresses are derived from the
+/// snapshot, which stores the total entry bytes up to its offset. Blocks of relocated payloads
+/// store their own address range. After that the apply thread, the only writer, adds each batch
+/// that it applies.
+public final class JournalPayloadStore implements PayloadStore {
+
+    private static final int MAX_RELOCATED_RECORDS = 4_096;
+
+    /// Bytes of newly cached batches that trigger an eviction check.
+    private static final long EVICTION_BYTES = 4 << 20;
+
+    /// Number of newly cached batches that also triggers one. The garbage collector must copy
+    /// whatever is still cached, and a single message is a dozen objects.
+    private static final int EVICTION_BATCHES = 512;
+
+    /// While an old message blocks eviction, the check backs off exponentially up to this number of
+    /// batches.
+    private static final int MAX_EVICTION_BATCHES = 64 << 10;
+
+    private final int group;
+    private final Journal journal;
+    private final PayloadCache cache;
+    private final ConcurrentSkipListMap<Long, PayloadSpan> byStart = new ConcurrentSkipListMap<>();
+
+    /// The same spans, keyed by the end position of their first record.
+    private final TreeMap<Long, PayloadSpan> byRecordEnd = new TreeMap<>();
+
+    /// Applied extents that are not packed yet, in order. Most are still cached.
+    private final ArrayDeque<PayloadExtent> unpacked = new ArrayDeque<>();
+
+    /// Bytes cached since the last eviction check.
+    private long bytesSinceEviction;
+
+    /// Batches cached since the last eviction check.
+    private int batchesSinceEviction;
+
+    private int evictionThreshold = EVICTION_BATCHES;
+
+    /// Evicted extents that wait to be packed.
+    private final List<PayloadExtent> packing = new ArrayList<>();
+
+    private final PackedExtents.Builder builder;
+
+    private final PayloadReplay replay;
+
+    /// Blocks received from another replica for a snapshot that is not installed yet.
+    private final ReceivedPayloadBlocks received = new ReceivedPayloadBlocks();
+
+    /// Whether more blocks may arrive. Meanwhile no received block is released and no relocation
+    /// starts.
+    private volatile boolean receiving;
+
+    /// The most recently started relocation.
+    private @Nullable PayloadRelocation relocation;
+
+    /// The journal end positions of corrupt batches.
+    private final TreeSet<Long> corruptBatches = new TreeSet<>();
+
+    /// The address ranges of corrupt blocks.
+    private final NavigableMap<Long, Long> corruptBlocks = new ConcurrentSkipListMap<>();
+
+    /// The journal position of the oldest record, or [#NO_POSITION].
+    private volatile long oldest = NO_POSITION;
+
+    private volatile @Nullable PayloadRepair repair;
+
+    static final long NO_POSITION = Long.MAX_VALUE;
+
+    /// Total entry bytes of the last durable snapshot.
+    private long snapshotBytes;
+
+    /// The highest liveness offset of any block. A state before this offset may still refer to
+    /// released payloads.
+    private long livenessOffset = -1;
+
+    /// The record that this thread read last. A reader of a backlog reads adjacent payloads next,
+    /// and several readers are at different addresses.
+    private final ThreadLocal<@Nullable LoadedRecord> lastLoaded = new ThreadLocal<>();
+
+    /// @param local whether the record was read from this replica's disk
+    private record LoadedRecord(long start, long end, PayloadRecord.Content content, boolean local) {
+        boolean covers(long address) {
+            return address >= start && address < end;
+        }
+    }
+
+    public JournalPayloadStore(int group, Journal journal, PayloadCache cache) {
+        this.group = group;
+        this.journal = journal;
+        this.cache = cache;
+        this.builder = new PackedExtents.Builder(cache.extentsPerRun());
+        this.replay = new PayloadReplay(cache.extentsPerRun());
+    }
+
+    /// Handles one record of the journal replay.
+    public void onReplay(
+            RecordType type, long baseOffset, long lastOffset, long recordEnd, ByteBuffer content) {
+        switch (type) {
+            case BATCH -> replay.onBatch(lastOffset, recordEnd, content);
+            case TRUNCATE -> replay.onTruncate(baseOffset);
+            case RESET_TO_SNAPSHOT -> {
+                replay.onReset(baseOffset);
+                if (baseOffset == 0) {
+                    discardBlocks();
+                }
+            }
+            case BODIES -> {
+                PayloadBlock block = PayloadBlock.replayed(baseOffset, lastOffset, recordEnd, content);
+                replay.onBlock(block);
+                livenessOffset = Math.max(livenessOffset, block.livenessOffset());
+            }
+            case START_AT, ELECTION_STATE, SYNC_MARK, CLEAN_STOP, SEGMENT_END -> {}
+        }
+    }
+
+    /// Marks a replayed batch as corrupt: its location is known, but its content is lost.
+    public void onCorruptBatch(long recordEnd) {
+        corruptBatches.add(recordEnd);
+    }
+
+    /// Marks a block of relocated payloads as corrupt. Its live payloads are lost unless an older
+    /// record still has them.
+    public void onCorruptBlock(long start, long end) {
+        corruptBlocks.put(start, Math.max(end, corruptBlocks.getOrDefault(start, 0L)));
+    }
+
+    /// Returns the address ranges that the replay found corrupt, as alternating start and end
+    /// (exclusive). Apply thread only.
+    public List<Long> corruptRanges() {
+        List<Long> ranges = new ArrayList<>();
+        if (!corruptBatches.isEmpty()) {
+            for (PayloadSpan span : byStart.values()) {
+                switch (span) {
+                    case PackedExtents run -> run.forEach(journalRecord -> addIfCorrupt(journalRecord, ranges));
+                    case PayloadRecord journalRecord -> addIfCorrupt(journalRecord, ranges);
+                }
+            }
+        }
+        // Skip the ranges that an older record still covers.
+        corruptBlocks.forEach(
+                (start, end) -> {
+                    long from = start;
+                    while (from < end) {
+                        PayloadSpan span = spanOf(from);
+                        if (span != null) {
+                            from = span.end();
+                            continue;
+                        }
+                        Long next = byStart.higherKey(from);
+                        long to = next == null ? end : Math.min(end, next);
+                        ranges.add(from);
+                        ranges.add(to);
+                        from = to;
+                    }
+                });
+        return ranges;
+    }
+
+    private void addIfCorrupt(PayloadRecord journalRecord, List<Long> ranges) {
+        if (corruptBatches.contains(journalRecord.recordEnd())) {
+            ranges.add(journalRecord.start());
+            ranges.add(journalRecord.end());
+        }
+    }
+
+    /// Discards the replayed batches because the log was reset to another replica's snapshot. Their
+    /// addresses cannot be derived any more.
+    public void discardReplayed() {
+        replay.discardFrom(0);
+    }
+
+    /// Discards everything, as if the group had never been hosted here. Its addresses will refer to
+    /// different data.
+    public void discardAll() {
+        replay.discardFrom(0);
+        discardBlocks();
+    }
+
+    private void discardBlocks() {
+        replay.discardBlocks();
+        corruptBlocks.clear();
+        corruptBatches.clear();
+        livenessOffset = -1;
+    }
+
+    /// Resets the index to a restored snapshot. Later batches are added when they are applied or
+    /// reapplied.
+    ///
+    /// @param offset the first offset that the snapshot does not contain
+    /// @param length total bytes of all entries before `offset`
+    public void onRestored(long offset, long length) {
+        unpacked.clear();
+        packing.clear();
+        if (!builder.isEmpty()) {
+            // Discard the partly built run, which is stale.
+            builder.build();
+        }
+        unpack(length, length + 1);
+        byStart.tailMap(length, true).clear();
+        for (PackedExtents run : replay.takeBatches(offset, length)) {
+            byStart.put(run.start(), run);
+        }
+        List<PayloadBlock> done = restoreBlocks(length);
+        byRecordEnd.clear();
+        byStart.values().forEach(span -> byRecordEnd.put(span.firstRecordEnd(), span));
+        updateOldestPosition();
+        // Release them only now that the index has them: one of the two must always retain their
+        // journal records.
+        received.release(done);
+        snapshotBytes = length;
+    }
+
+    /// Adds the replayed and received blocks to the index. The newest block of a range wins. An
+    /// older block that overlaps it was written just before a rebuild and never replaced any
+    /// record. Blocks beyond the end of the snapshot came from another replica, for a later
+    /// snapshot.
+    ///
+    /// @return the blocks that need not be kept for a later snapshot
+    private List<PayloadBlock> restoreBlocks(long length) {
+        received.add(replay.takeBlocks());
+        List<PayloadBlock> done = new ArrayList<>();
+        TreeMap<Long, PayloadBlock> newest = new TreeMap<>();
+        for (PayloadBlock block : received.all().reversed()) {
+            if (block.start() >= length) {
+                continue;
+            }
+            done.add(block);
+            Map.Entry<Long, PayloadBlock> before = newest.lowerEntry(block.end());
+            if (block.end() <= length
+                    && (before == null || before.getValue().end() <= block.start())) {
+                newest.put(block.start(), block);
+            }
+        }
+        for (PayloadBlock block : newest.values()) {
+            unpack(block.start(), block.end());
+            byStart.subMap(block.start(), true, block.end(), false).clear();
+            byStart.put(block.start(), block);
+            livenessOffset = Math.max(livenessOffset, block.livenessOffset());
+        }
+        return done;
+    }
+
+    // --- snapshot transfer -----------------------------------------------------------------------
+
+    /// Marks the start or end of a block transfer from another replica. Driver thread only.
+    public void setReceiving(boolean active) {
+        receiving = active;
+    }
+
+    /// Adds a block that was received for a snapshot about to be installed, and is appended to the
+    /// journal. Driver thread only.
+    public void onBlockReceived(PayloadBlock block) {
+        received.add(List.of(block));
+    }
+
+    /// Returns the address ranges to fetch before another replica's snapshot can be installed, as
+    /// alternating start and end (exclusive). These are all ranges that no block covers. Batches of
+    /// the local log do not count, because their addresses could not be derived after a restart.
+    ///
+    /// @param length total entry bytes of the snapshot
+    /// @return null while a relocation is in progress
+    public @Nullable List<Long> missingRanges(long length) {
+        if (relocation != null && !relocation.isFinished()) {
+            return null;
+        }
+        TreeMap<Long, Long> blocks = new TreeMap<>();
+        for (PayloadSpan span : byStart.values()) {
+            if (span instanceof PayloadBlock block && block.end() <= length) {
+                blocks.put(block.start(), block.end());
+            }
+        }
+        for (PayloadBlock block : received.all()) {
+            if (block.end() <= length) {
+                blocks.merge(block.start(), block.end(), Math::max);
+            }
+        }
+        List<Long> missing = new ArrayList<>();
+        long from = 0;
+        for (Map.Entry<Long, Long> block : blocks.entrySet()) {
+            if (block.getKey() > from) {
+                missing.add(from);
+                missing.add(block.getKey());
+            }
+            from = Math.max(from, block.getValue());
+        }
+        if (from < length) {
+            missing.add(from);
+            missing.add(length);
+        }
+        return missing;
+    }
+
+    private void updateOldestPosition() {
+        oldest = byRecordEnd.isEmpty() ? NO_POSITION : byRecordEnd.firstEntry().getValue().position();
+    }
+
+    /// Adds an applied batch that holds payloads. Apply thread only.
+    public void onApplied(long start, BatchRef ref, MemoryRecords records) {
+        PayloadExtent extent = PayloadExtent.of(start, ref, records);
+        byStart.put(start, extent);
+        byRecordEnd.put(ref.recordEnd, extent);
+        updateOldestPosition();
+        cache.add(extent);
+        unpacked.add(extent);
+        bytesSinceEviction += extent.dataBytes();
+        batchesSinceEviction++;
+        packEvicted();
+    }
+
+    private void packEvicted() {
+        while (!unpacked.isEmpty() && unpacked.getFirst().isEvicted()) {
+            pack(unpacked.removeFirst());
+        }
+    }
+
+    /// Whether enough was cached to justify querying the state machines and calling [#evictBefore].
+    public boolean isEvictionDue() {
+        return bytesSinceEviction >= EVICTION_BYTES || batchesSinceEviction >= evictionThreshold;
+    }
+
+    /// Evicts the payloads below `address` from memory, since they will not be read soon. Their
+    /// journal records are retained until [#releaseBefore].
+    public void evictBefore(long address) {
+        bytesSinceEviction = 0;
+        batchesSinceEviction = 0;
+        boolean nothingToEvict = unpacked.isEmpty() || unpacked.getFirst().end() > address;
+        evictionThreshold = nothingToEvict ? Math.min(2 * evictionThreshold, MAX_EVICTION_BATCHES) : EVICTION_BATCHES;
+        for (PayloadExtent extent : unpacked) {
+            if (extent.end() > address) {
+                break;
+            }
+            cache.evict(extent);
+        }
+        packEvicted();
+    }
+
+    private void pack(PayloadExtent extent) {
+        packing.add(extent);
+        builder.add(extent);
+        if (builder.isFull()) {
+            PackedExtents run = builder.build();
+            // If any extent was released meanwhile, leave the others unpacked: the run would bring
+            // it back.
+            if (packing.size() > 1
+                    && packing.stream().allMatch(one -> byStart.get(one.start()) == one)) {
+                // Insert the run first, so that a concurrent reader finds either the run or the
+                // extent.
+                byStart.put(run.start(), run);
+                packing.forEach(one -> byRecordEnd.remove(one.recordEnd()));
+                packing.stream().skip(1).forEach(one -> byStart.remove(one.start()));
+                byRecordEnd.put(run.firstRecordEnd(), run);
+            }
+            packing.clear();
+        }
+    }
+
+    /// Replaces each run that overlaps the range with its individual extents.
+    private void unpack(long from, long to) {
+        Map.Entry<Long, PayloadSpan> before = byStart.lowerEntry(from);
+        if (before != null && before.getValue().end() > from) {
+            unpack(before.getValue());
+        }
+        List.copyOf(byStart.subMap(from, true, to, false).values()).forEach(this::unpack);
+    }
+
+    private void unpack(PayloadSpan span) {
+        if (span instanceof PackedExtents run) {
+            List<PayloadExtent> records = new ArrayList<>();
+            run.forEach(records::add);
+            byRecordEnd.remove(run.firstRecordEnd());
+            // Insert the first extent last, because it overwrites the run's entry.
+            for (PayloadExtent journalRecord : records.reversed()) {
+                byStart.put(journalRecord.start(), journalRecord);
+                byRecordEnd.put(journalRecord.recordEnd(), journalRecord);
+            }
+        }
+    }
+
+    /// Called when a snapshot is durable and older ones will not be used again. Apply thread only.
+    ///
+    /// @param entryBytes total entry bytes of the snapshot
+    public void onSnapshotDurable(long entryBytes) {
+        snapshotBytes = entryBytes;
+        if (!received.isEmpty() && !receiving) {
+            // The log has delivered these payloads, so the received blocks are obsolete.
+            received.release(
+                    received.all().stream().filter(block -> block.end() <= entryBytes).toList());
+        }
+    }
+
+    /// Releases the records below `address`, which hold no live payload. Apply thread only.
+    public void releaseBefore(long address) {
+        while (true) {
+            Map.Entry<Long, PayloadSpan> first = byStart.firstEntry();
+            if (first == null || first.getValue().end() > address) {
+                break;
+            }
+            byStart.remove(first.getKey());
+            byRecordEnd.remove(first.getValue().firstRecordEnd());
+        }
+        updateOldestPosition();
+    }
+
+    /// Returns the oldest record and those that follow it in both journal order and address order,
+    /// up to the last durable snapshot. Returns none if their live payloads cannot be determined
+    /// yet. Apply thread only.
+    ///
+    /// @param appliedOffset the last applied offset
+    /// @param max max total bytes of the records; the first record is always included
+    public List<PayloadRecord> oldestRecords(long appliedOffset, long max) {
+        List<PayloadRecord> run = new ArrayList<>();
+        if (receiving || !received.isEmpty()) {
+            // A relocation could create a second block for a received range.
+            return run;
+        }
+        PayloadRecord journalRecord = recordFrom(0);
+        long bytes = 0;
+        while (appliedOffset >= livenessOffset
+                && journalRecord != null
+                && journalRecord.end() <= snapshotBytes
+                && run.size() < MAX_RELOCATED_RECORDS) {
+            if (!run.isEmpty()
+                    && (bytes + journalRecord.dataBytes() > max
+                            || journalRecord.end() - run.getFirst().start() >= LivePayloads.MAX_SPAN
+                            || !isNextByAddress(run.getLast(), journalRecord))) {
+                break;
+            }
+            run.add(journalRecord);
+            bytes += journalRecord.dataBytes();
+            journalRecord = recordFrom(journalRecord.recordEnd() + 1);
+        }
+        return run;
+    }
+
+    /// Returns the first record that ends at or after `recordEnd`.
+    private @Nullable PayloadRecord recordFrom(long recordEnd) {
+        Map.Entry<Long, PayloadSpan> next = byRecordEnd.ceilingEntry(recordEnd);
+        if (next != null && next.getValue() instanceof PackedExtents run) {
+            unpack(run);
+            next = byRecordEnd.ceilingEntry(recordEnd);
+        }
+        return next == null ? null : (PayloadRecord) next.getValue();
+    }
+
+    private boolean isNextByAddress(PayloadRecord one, PayloadRecord other) {
+        Map.Entry<Long, PayloadSpan> next = byStart.higherEntry(one.start());
+        return next != null && next.getValue() == other;
+    }
+
+    /// Records that a relocation has started. Apply thread only.
+    public void onRelocationStarted(PayloadRelocation started) {
+        relocation = started;
+    }
+
+    /// Releases records that hold no live payload. Apply thread only.
+    public void release(List<PayloadRecord> records) {
+        for (PayloadRecord journalRecord : records) {
+            byStart.remove(journalRecord.start());
+            byRecordEnd.remove(journalRecord.recordEnd());
+        }
+        updateOldestPosition();
+    }
+
+    /// Replaces the old records with durable blocks that hold their live payloads. Apply thread
+    /// only.
+    void onRelocated(List<PayloadBlock> blocks) {
+        for (PayloadBlock block : blocks) {
+            unpack(block.start(), block.end());
+            // Insert the block first, so that a concurrent reader finds either the block or the old
+            // record.
+            PayloadSpan first = byStart.put(block.start(), block);
+            if (first != null) {
+                byRecordEnd.remove(first.firstRecordEnd());
+            }
+            var replaced = byStart.subMap(block.start(), false, block.end(), false); replaced.values().forEach(other -> byRecordEnd.remove(other.firstRecordEnd())); replaced.clear();
+            byRecordEnd.put(block.recordEnd(), block);
+            livenessOffset = Math.max(livenessOffset, block.livenessOffset());
+        }
+        updateOldestPosition();
+    }
+
+    /// Returns the oldest journal position that payloads need, or `fallback` if there are none. Any
+    /// thread.
+    public long oldestPosition(long fallback) {
+        // Read in this order: a received block is added to the index before it leaves `received`.
+        long position = Math.min(received.position(), oldest);
+        return position == NO_POSITION ? fallback : position;
+    }
+
+    private @Nullable PayloadSpan spanOf(long address) {
+        Map.Entry<Long, PayloadSpan> entry = byStart.floorEntry(address);
+        return entry == null || entry.getValue().end() <= address ? null : entry.getValue();
+    }
+
+    @Override
+    public @Nullable ByteBuffer cached(long address, int bytes) {
+        return switch (spanOf(address)) {
+            case PayloadRecord journalRecord -> journalRecord.cached(address, bytes);
+            case PackedExtents run -> null;
+            case null -> null;
+        };
+    }
+
+    @Override
+    public @Nullable UncheckedRange unchecked(long address, int bytes) {
+        PayloadRecord journalRecord = recordOf(spanOf(address), address);
+        return journalRecord == null ? null : journalRecord.unchecked(journal, address, bytes);
+    }
+
+    private static @Nullable PayloadRecord recordOf(@Nullable PayloadSpan span, long address) {
+        return switch (span) {
+            case PayloadRecord one -> one;
+            case PackedExtents run -> run.extentAt(address);
+            case null -> null;
+        };
+    }
+
+    /// Sets the source for payloads that are corrupt locally. Unset until the raft group has a peer
+    /// link.
+    public void setRepair(PayloadRepair peerRepair) {
+        repair = peerRepair;
+    }
+
+    /// Loads a record's content, from another replica if it is corrupt locally.
+    PayloadRecord.Content load(PayloadRecord journalRecord) throws IOException {
+        try {
+            return journalRecord.load(journal);
+        } catch (IOException e) {
+            return readFromPeers(journalRecord.end(), e);
+        }
+    }
+
+    /// @param end the end of the corrupt address range
+    private PayloadRecord.Content readFromPeers(long end, IOException cause) throws IOException {
+        PayloadRepair peerRepair = repair;
+        if (peerRepair == null) {
+            throw cause;
+        }
+        return peerRepair.remoteContent(end, cause);
+    }
+
+    @Override
+    public ByteBuffer read(long address, int bytes) throws IOException {
+        return read(address, bytes, true);
+    }
+
+    /// Like [#read], but never falls back to another replica.
+    ByteBuffer readLocal(long address, int bytes) throws IOException {
+        return read(address, bytes, false);
+    }
+
+    private ByteBuffer read(long address, int bytes, boolean allowRepair) throws IOException {
+        LoadedRecord last = lastLoaded.get();
+        if (last != null && last.covers(address) && (allowRepair || last.local)) {
+            return last.content.slice(address, bytes);
+        }
+        while (true) {
+            PayloadSpan span = spanOf(address);
+            PayloadRecord journalRecord = recordOf(span, address);
+            if (journalRecord == null) {
+                String what = "raft group " + group + " has no payload at address " + address;
+                Map.Entry<Long, Long> corrupt = corruptBlocks.floorEntry(address);
+                if (corrupt != null && address < corrupt.getValue()) {
+                    IOException cause = new IOException(what + ": its journal record is corrupt");
+                    if (!allowRepair) {
+                        throw cause;
+                    }
+                    PayloadRecord.Content found = readFromPeers(corrupt.getValue(), cause);
+                    lastLoaded.set(new LoadedRecord(corrupt.getKey(), corrupt.getValue(), found, false));
+                    return found.slice(address, bytes);
+                }
+                throw new PayloadReleasedException(what + ": it was released");
+            }
+            PayloadRecord.Content content;
+            boolean local = true;
+            try {
+                content = journalRecord.load(journal);
+            } catch (IOException e) {
+                if (spanOf(address) != span) {
+                    // The record was relocated meanwhile.
+                    continue;
+                }
+                if (!allowRepair) {
+                    throw e;
+                }
+                content = readFromPeers(journalRecord.end(), e);
+                local = false;
+            }
+            try {
+                ByteBuffer found = content.slice(address, bytes);
+                lastLoaded.set(new LoadedRecord(journalRecord.start(), journalRecord.end(), content, local));
+                return found;
+            } catch (IOException e) {
+                // Retry if the record was relocated meanwhile.
+                if (spanOf(address) == span) {
+                    throw e;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.mainstay.kernel.group.payload;
+
+import java.util.ArrayDeque;
+
+/// Caches the most recently applied batches of all raft groups of a node, so that messages that are
+/// consumed promptly are never read from disk. FIFO eviction. Confined to the apply thread.
+public final class PayloadCache {
+
+    /// Default heap budget.
+    public static final long DEFAULT_MAX_BYTES = 64L << 20;
+
+    /// Heap overhead of a cached batch, including its entries in the maps of [JournalPayloadStore].
+    private static final int OVERHEAD_BYTES = 256;
+
+    /// Default number of evicted batches that share one map entry.
+    public static final int DEFAULT_EXTENTS_PER_RUN = 256;
+
+    /// Min number of evicted extents that justifies a scan of the whole queue.
+    private static final int PURGE_THRESHOLD = 256;
+
+    private final long maxBytes;
+    private final int extentsPerRun;
+    private final ArrayDeque<PayloadExtent> extents = new ArrayDeque<>();
+    private long bytes;
+
+    /// Number of evicted extents that are still queued behind cached ones.
+    private int evicted;
+
+    public PayloadCache(long maxBytes, int extentsPerRun) {
+        this.maxBytes = maxBytes;
+        this.extentsPerRun = extentsPerRun;
+    }
+
+    /// See [PackedExtents].
+    int extentsPerRun() {
+        return extentsPerRun;
+    }
+
+    void add(PayloadExtent extent) {
+        extents.add(extent);
+        bytes += extent.dataBytes() + OVERHEAD_BYTES;
+        while (extents.size() > 1 && bytes > maxBytes) {
+            evict(extents.getFirst());
+            extents.remove();
+            evicted--;
+            bytes -= OVERHEAD_BYTES;
+        }
+        if (evicted >= PURGE_THRESHOLD && evicted > extents.size() / 2) {
+            extents.removeIf(PayloadExtent::isEvicted);
+            bytes -= (long) evicted * OVERHEAD_BYTES;
+            evicted = 0;
+        }
+    }
+
+    /// Evicts a batch that will not be read again, so that it is collected in the young generation
+    /// instead of being copied until newer batches push it out.
+    void evict(PayloadExtent extent) {
+        if (!extent.isEvicted()) {
+            bytes -= extent.dataBytes();
+            extent.evict();
+            evicted++;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.mainstay.kernel.group.payload;
+
+import io.mainstay.kernel.group.snapshot.SnapshotServer;
+import io.mainstay.kernel.group.transport.BulkLink;
+import io.mainstay.kernel.group.transport.PeerLink;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/// Fetches payloads that are corrupt on the local disk from other replicas. The local data is
+/// repaired when their record is relocated to the end of the journal.
+///
+/// Blocks while it waits for responses, so do not use it on a kernel thread.
+public final class PayloadRepair {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PayloadRepair.class);
+
+    /// Max bytes of a response, unless a single payload is larger.
+    private static final int BLOCK_BYTES = 256 << 10;
+
+    private static final long TIMEOUT_SECONDS = 10;
+
+    /// Requests are retried because a replica rejects them until its applied entries are synced.
+    private static final int MAX_ATTEMPTS = 20;
+
+    private static final long RETRY_MS = 50;
+
+    private final int group;
+    private final PeerLink peers;
+    private final BulkLink link;
+    private final Supplier<List<Integer>> otherVoters;
+
+    /// @param otherVoters the group's voters except this node
+    public PayloadRepair(int group, PeerLink peers, Supplier<List<Integer>> otherVoters) {
+        this.group = group;
+        this.peers = peers;
+        this.link = peers.bulk();
+        this.otherVoters = otherVoters;
+    }
+
+    /// Returns a record's content, backed by other replicas.
+    ///
+    /// @param to the end of the record's address range
+    /// @param cause the local read failure; rethrown if no replica has the payload
+    PayloadRecord.Content remoteContent(long to, IOException cause) {
+        return new RemoteContent(to, cause);
+    }
+
+    /// Fetches one block at a time, on demand. Not thread-safe.
+    private final class RemoteContent implements PayloadRecord.Content {
+        private final long to;
+        private final IOException cause;
+        private long from;
+        private long reached;
+        private ByteBuffer block = ByteBuffer.allocate(0);
+
+        RemoteContent(long to, IOException cause) {
+            this.to = to;
+            this.cause = cause;
+        }
+
+        @Override
+        public ByteBuffer slice(long address, int bytes) throws IOException {
+            if (address < from || address >= reached) {
+                fetch(address);
+            }
+            return PayloadBlock.slice(block, address, bytes);
+        }
+
+        private void fetch(long address) throws IOException {
+            for (int node : otherVoters.get()) {
+                try {
+                    ByteBuffer response = request(node, address);
+                    long end = response.getLong();
+                    if (end > address && response.hasRemaining()) {
+                        LOG.warn(
+                                "Raft group {}: payloads starting at address {} are corrupt on this node and were fetched from {}: {}",
+                                group,
+                                address,
+                                peers.displayName(node),
+                                cause.getMessage());
+                        from = address;
+                        reached = end;
+                        block = response.slice();
+                        return;
+                    }
+                } catch (ExecutionException | TimeoutException failure) {
+                    LOG.debug(
+                            "Request to {} for payloads of raft group {} failed",
+                            peers.displayName(node),
+                            group,
+                            failure);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    throw cause;
+                }
+            }
+            throw cause;
+        }
+
+        private ByteBuffer request(int node, long address)
+                throws ExecutionException, TimeoutException, InterruptedException {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return link.request(node, SnapshotServer.repairRequest(group, address, to, BLOCK_BYTES))
+                            .toCompletableFuture()
+                            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                } catch (ExecutionException e) {
+                    if (attempt == MAX_ATTEMPTS) {
+                        throw e;
+                    }
+                    TimeUnit.MILLISECONDS.sleep(RETRY_MS);
+                }
+            }
+        }
+    }
+}

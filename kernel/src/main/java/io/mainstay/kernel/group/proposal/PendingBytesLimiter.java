@@ -1,0 +1,73 @@
+package io.mainstay.kernel.group.proposal;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Limits the bytes of queued and in-flight commands, and notifies waiters when there is capacity
+/// again. Thread-safe.
+///
+/// Backpressure has hysteresis: it starts above half of the limit and applies to all callers until
+/// usage falls to a quarter. So waiting callers are served before new ones.
+public final class PendingBytesLimiter {
+
+    private final long max;
+    private final AtomicLong bytes = new AtomicLong();
+
+    /// Waiters in arrival order. Guarded by itself.
+    private final Set<Runnable> waiters = new LinkedHashSet<>();
+
+    private volatile boolean throttled;
+
+    public PendingBytesLimiter(long max) {
+        this.max = max;
+    }
+
+    public long max() {
+        return max;
+    }
+
+    /// Reserves bytes; returns false if that would exceed the limit.
+    public boolean tryAcquire(int amount) {
+        if (bytes.addAndGet(amount) <= max) {
+            return true;
+        }
+        release(amount);
+        return false;
+    }
+
+    public void release(int amount) {
+        if (bytes.addAndGet(-amount) <= max / 4 && throttled) {
+            notifyWaiters();
+        }
+    }
+
+    /// See [CommandBatcher#hasCapacity].
+    public boolean hasCapacity(Runnable onCapacity) {
+        if (!throttled && bytes.get() <= max / 2) {
+            return true;
+        }
+        synchronized (waiters) {
+            // Set the flag before the check, so that a concurrent release sees that there is a
+            // waiter.
+            throttled = true;
+            if (bytes.get() > max / 4) {
+                waiters.add(onCapacity);
+                return false;
+            }
+        }
+        notifyWaiters();
+        return true;
+    }
+
+    private void notifyWaiters() {
+        List<Runnable> due;
+        synchronized (waiters) {
+            throttled = false;
+            due = List.copyOf(waiters);
+            waiters.clear();
+        }
+        due.forEach(Runnable::run);
+    }
+}

@@ -1,0 +1,93 @@
+package io.mainstay.kernel.group.proposal;
+
+import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.engine.LocalGroup;
+import io.mainstay.kernel.group.log.BatchRef;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Proposals that this replica has appended as the leader and not yet applied, by offset. Each is
+/// completed exactly once. Thread-safe.
+public final class PendingProposals {
+
+    private final LocalGroup group;
+    private final ConcurrentHashMap<Long, Pending> byOffset = new ConcurrentHashMap<>();
+
+    /// @param term the term of the append; an entry of another term at its offset means that the
+    ///     proposal is lost
+    /// @param acknowledged whether the proposer already got an early acknowledgement
+    public record Pending(Proposal proposal, int term, boolean acknowledged) {}
+
+    public PendingProposals(LocalGroup group) {
+        this.group = group;
+    }
+
+    public void add(long offset, Proposal proposal, int term) {
+        byOffset.put(offset, new Pending(proposal, term, false));
+    }
+
+    /// Removes a proposal. The caller must [#complete] it.
+    public @Nullable Pending remove(long offset) {
+        return byOffset.remove(offset);
+    }
+
+    boolean has(long offset, int term) {
+        Pending waiting = byOffset.get(offset);
+        return waiting != null && waiting.term == term;
+    }
+
+    /// Whether all entries of the batch may be applied before they are synced. Entries of an
+    /// earlier term or process may not.
+    public boolean isMemoryOnly(BatchRef batch) {
+        if (batch.lastOffset >= group.memoryOnlyEnd) {
+            return false;
+        }
+        for (long offset = batch.baseOffset; offset <= batch.lastOffset; offset++) {
+            Pending waiting = byOffset.get(offset);
+            if (waiting == null
+                    || waiting.term != batch.epoch
+                    || waiting.proposal.durability().requiresSyncBeforeApply()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Acknowledges a proposal that has reached its durability level. Its bytes count as pending
+    /// until it is applied, so backpressure also applies to weaker levels.
+    void acknowledgeEarly(long offset) {
+        Pending waiting = byOffset.get(offset);
+        if (waiting != null
+                && !waiting.acknowledged
+                && byOffset.replace(
+                        offset, waiting, new Pending(waiting.proposal, waiting.term, true))) {
+            ProposalOutcome accepted = new ProposalOutcome.Accepted(offset);
+            group.runCallback("proposal callback", () -> waiting.proposal.completion().onComplete(accepted));
+        }
+    }
+
+    /// Completes a removed proposal. If it was acknowledged early, this only releases its pending
+    /// bytes.
+    public void complete(Pending pending, ProposalOutcome outcome) {
+        if (pending.acknowledged) {
+            group.pendingBytes.addAndGet(-pending.proposal.bytes());
+        } else {
+            group.complete(pending.proposal, outcome);
+        }
+    }
+
+    /// Completes all proposals as unknown: a later leader may still commit them, and this replica
+    /// will not find out.
+    public void failAll(String reason) {
+        for (Long offset : List.copyOf(byOffset.keySet())) {
+            Pending lost = remove(offset);
+            if (lost != null) {
+                complete(lost, new ProposalOutcome.Unknown(reason));
+            }
+        }
+    }
+}

@@ -1,0 +1,7 @@
+/// The path of a proposal up to its outcome: admission, forwarding from a follower to the leader,
+/// and tracking until it is applied. Internal to the kernel. Start with [ProposalAdmission] and
+/// [ProposalForwarder].
+@NullMarked
+package io.mainstay.kernel.group.proposal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,427 @@
+package io.mainstay.kernel.group.snapshot;
+
+import io.mainstay.kernel.group.engine.LocalGroup;
+import io.mainstay.kernel.group.payload.JournalPayloadStore;
+import io.mainstay.kernel.group.payload.PayloadBlock;
+import io.mainstay.kernel.group.transport.BulkLink;
+
+import io.mainstay.common.Check;
+import io.mainstay.kernel.journal.Journal.JournalFullException;
+import io.mainstay.kernel.journal.RecordType;
+import io.mainstay.platform.Disk;
+import io.mainstay.platform.Threads;
+
+import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/// Fetches the live payloads and the files that a leader's snapshot refers to, before the snapshot
+/// may be installed. The engine fetches the snapshot itself once they are all synced locally. Until
+/// then it sends zero-byte snapshot fetches, which act as heartbeats.
+///
+/// ```
+/// LENGTH    request the total entry bytes of the snapshot
+/// MISSING   apply thread: find the address ranges that no local block covers
+/// PAYLOADS  fetch them chunk by chunk into the journal
+/// FILES     request the file list; the leader pins the files for a while
+/// COPYING   fetch the files chunk by chunk
+/// SYNCING   → COMPLETE
+/// ```
+/// The transfer is resumable: after a disconnect, a leader change or a newer snapshot, only the
+/// rest is fetched. So it finishes however much the leader appends meanwhile. No message or buffer
+/// is larger than one chunk. Confined to the driver thread unless noted.
+public final class SnapshotFetcher {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetcher.class);
+
+    /// Delay before a retry.
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /// The transfer is aborted if the engine has not requested the snapshot for this long.
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /// Blocks are kept small because reading one payload reads its whole journal record.
+    private static final int MAX_BLOCK_BYTES = 256 << 10;
+
+    private static final long MIN_SPAN = 64 << 10;
+    private static final long MAX_SPAN = 64 << 20;
+
+    private enum Stage {
+        IDLE,
+        LENGTH,
+        MISSING,
+        PAYLOADS,
+        FILES,
+        COPYING,
+        SYNCING,
+        COMPLETE,
+        /// The leader has a newer snapshot.
+        OUTDATED
+    }
+
+    private final LocalGroup group;
+    private final JournalPayloadStore payloads;
+    private final SnapshotStore snapshots;
+    private final BulkLink link;
+    private final Threads threads;
+
+    /// Shared by all groups: one chunk is in flight at a time.
+    private final AtomicBoolean fetchInFlight;
+
+    private Stage stage = Stage.IDLE;
+    private @Nullable OffsetAndEpoch snapshot;
+    private int leader;
+
+    /// Incremented to invalidate the responses to earlier requests.
+    private int generation;
+
+    private boolean requestInFlight;
+    private long lastRequestedAt;
+    private long nextAt;
+    private long length;
+    private final Queue<long[]> missing = new ArrayDeque<>();
+    private long span = 16 * MIN_SPAN;
+    private long writtenUpTo;
+    private long receivedBytes;
+
+    /// The size of each file to copy, and the bytes copied so far, by file name.
+    private final Map<String, Long> files = new TreeMap<>();
+
+    private final Map<String, Long> copied = new TreeMap<>();
+
+    public SnapshotFetcher(
+            LocalGroup group,
+            JournalPayloadStore payloads,
+            SnapshotStore snapshots,
+            BulkLink link,
+            Threads threads,
+            AtomicBoolean fetchInFlight) {
+        this.group = group;
+        this.payloads = payloads;
+        this.snapshots = snapshots;
+        this.link = link;
+        this.threads = threads;
+        this.fetchInFlight = fetchInFlight;
+    }
+
+    /// Starts or continues the transfer for a snapshot that the engine requests from `node`.
+    ///
+    /// @return whether the transfer is complete, so that the engine may fetch the snapshot
+    public boolean prepare(OffsetAndEpoch snapshotId, int node) {
+        long now = group.clock.nanoTime();
+        lastRequestedAt = now;
+        if (!snapshotId.equals(snapshot) || node != leader) {
+            if (stage == Stage.COMPLETE) {
+                // The files of the completed transfer have been renamed by now.
+                copied.clear();
+            }
+            snapshot = snapshotId;
+            leader = node;
+            enterStage(Stage.LENGTH, now);
+            payloads.setReceiving(true);
+        }
+        return group.rules.mayInstallSnapshot(stage == Stage.COMPLETE);
+    }
+
+    /// Returns true once if the snapshot is outdated and the engine must request the leader's
+    /// latest.
+    public boolean consumeOutdated() {
+        if (stage != Stage.OUTDATED) {
+            return false;
+        }
+        reset();
+        return true;
+    }
+
+    private void enterStage(Stage next, long at) {
+        stage = next;
+        nextAt = at;
+        if (requestInFlight) {
+            requestInFlight = false;
+            fetchInFlight.set(false);
+        }
+        generation++;
+    }
+
+    /// Whether the transfer waits for a sync of the journal.
+    public boolean isWaitingForSync() {
+        return stage == Stage.SYNCING;
+    }
+
+    /// Advances the transfer; returns the nanoseconds until the next step is due.
+    public long tick() {
+        if (snapshot == null) {
+            return Long.MAX_VALUE;
+        }
+        long now = group.clock.nanoTime();
+        if (now - lastRequestedAt > IDLE_TIMEOUT_NANOS) {
+            reset();
+            copied.clear();
+            return Long.MAX_VALUE;
+        }
+        if (stage == Stage.SYNCING && group.journal.synced() >= writtenUpTo) {
+            stage = Stage.COMPLETE;
+            if (receivedBytes > 0) {
+                LOG.info(
+                        "Raft group {}: received {} bytes of messages from {} with its snapshot at offset {}",
+                        group.name,
+                        receivedBytes,
+                        group.displayName(leader),
+                        snapshot.offset());
+            }
+        }
+        if (requestInFlight
+                || stage == Stage.SYNCING
+                || stage == Stage.COMPLETE
+                || stage == Stage.OUTDATED) {
+            return IDLE_TIMEOUT_NANOS;
+        }
+        if (now - nextAt < 0) {
+            return nextAt - now;
+        }
+        if (stage == Stage.MISSING) {
+            findMissingRanges();
+            return IDLE_TIMEOUT_NANOS;
+        }
+        if (!fetchInFlight.compareAndSet(false, true)) {
+            nextAt = now + RETRY_NANOS / 20;
+            return RETRY_NANOS / 20;
+        }
+        requestInFlight = true;
+        sendRequest();
+        return IDLE_TIMEOUT_NANOS;
+    }
+
+    /// Ends the transfer, because the snapshot is installed or no longer needed.
+    private void reset() {
+        enterStage(Stage.IDLE, 0);
+        snapshot = null;
+        missing.clear();
+        payloads.setReceiving(false);
+    }
+
+    private void sendRequest() {
+        OffsetAndEpoch snapshotId = snapshot;
+        if (snapshotId == null) {
+            return;
+        }
+        if (stage == Stage.LENGTH) {
+            sendRequest(
+                    SnapshotServer.requestHeader(SnapshotServer.LENGTH, group.id, snapshotId, 0),
+                    response -> {
+                        length = response.getLong();
+                        stage = Stage.MISSING;
+                    });
+            return;
+        }
+        switch (stage) {
+            case PAYLOADS -> requestPayloads(snapshotId);
+            case FILES ->
+                    sendRequest(
+                            SnapshotServer.requestHeader(SnapshotServer.FILES, group.id, snapshotId, 0),
+                            response -> {
+                                files.clear();
+                                files.putAll(SnapshotServer.decodeList(response));
+                                stage = Stage.COPYING;
+                                copyNext();
+                            });
+            case COPYING -> requestFile(snapshotId);
+            case IDLE, LENGTH, MISSING, SYNCING, COMPLETE, OUTDATED ->
+                    Check.that(false, "stage %s has no request to send", stage);
+        }
+    }
+
+    private void requestPayloads(OffsetAndEpoch snapshotId) {
+        long[] range = missing.element();
+        int max = Math.min(MAX_BLOCK_BYTES, group.journal.stats().segmentBytes() / 4);
+        sendRequest(
+                SnapshotServer.payloadsRequest(group.id, snapshotId, range[0], range[1], span, max),
+                response -> onPayloads(range, response));
+    }
+
+    /// Returns the next file to copy, or null if all are complete.
+    private @Nullable String nextIncompleteFile() {
+        for (Map.Entry<String, Long> file : files.entrySet()) {
+            if (copied.getOrDefault(file.getKey(), 0L) < file.getValue()) {
+                return file.getKey();
+            }
+        }
+        return null;
+    }
+
+    private void requestFile(OffsetAndEpoch snapshotId) {
+        String name = Check.present(nextIncompleteFile(), "no file is left to copy");
+        long from = copied.getOrDefault(name, 0L);
+        sendRequest(
+                SnapshotServer.fileRequest(group.id, snapshotId, name, from),
+                response ->
+                        runOffDriver(
+                                () -> {
+                                    try (Disk.File copy = snapshots.openIncomingFile(name)) {
+                                        copy.write(response.duplicate(), from);
+                                    }
+                                },
+                                () -> {
+                                    copied.put(name, from + response.remaining());
+                                    copyNext();
+                                }));
+    }
+
+    private void copyNext() {
+        OffsetAndEpoch snapshotId = snapshot;
+        if (nextIncompleteFile() != null || snapshotId == null) {
+            return;
+        }
+        Set<String> names = Set.copyOf(files.keySet());
+        runOffDriver(() -> snapshots.onFilesReceived(snapshotId, names), () -> stage = Stage.SYNCING);
+    }
+
+    private interface DiskTask {
+        void run() throws IOException;
+    }
+
+    /// Runs disk I/O on a separate thread, so that it does not block the driver.
+    private void runOffDriver(DiskTask task, Runnable then) {
+        int startGeneration = generation;
+        // Send no request until the task has finished.
+        nextAt = group.clock.nanoTime() + Long.MAX_VALUE / 4;
+        threads.start(
+                "mainstay-intake",
+                () -> {
+                    IOException failure = null;
+                    try {
+                        task.run();
+                    } catch (IOException e) {
+                        failure = e;
+                    }
+                    IOException reason = failure;
+                    group.runOnDriver(
+                            () -> {
+                                if (startGeneration == generation) {
+                                    nextAt = group.clock.nanoTime();
+                                    if (reason == null) {
+                                        then.run();
+                                    } else {
+                                        onFailure(String.valueOf(reason.getMessage()));
+                                    }
+                                }
+                            });
+                });
+    }
+
+    /// Schedules a retry. It lists the files again, because a newer snapshot may have replaced
+    /// them.
+    private void onFailure(String reason) {
+        LOG.debug("Raft group {}: failed to fetch the payloads or files of a snapshot, retrying: {}", group.name, reason);
+        if (stage == Stage.COPYING) {
+            stage = Stage.FILES;
+        }
+        nextAt = group.clock.nanoTime() + RETRY_NANOS;
+    }
+
+    private void sendRequest(ByteBuffer request, Consumer<ByteBuffer> then) {
+        int startGeneration = generation;
+        link.request(leader, request.flip())
+                .whenComplete(
+                        (response, failure) ->
+                                group.runOnDriver(
+                                        () -> {
+                                            if (startGeneration == generation) {
+                                                requestInFlight = false;
+                                                fetchInFlight.set(false);
+                                                if (response == null) {
+                                                    onFailure(String.valueOf(failure));
+                                                } else {
+                                                    onResponse(response, then);
+                                                }
+                                            }
+                                        }));
+    }
+
+    private void onResponse(ByteBuffer response, Consumer<ByteBuffer> then) {
+        if (!response.hasRemaining()) {
+            enterStage(Stage.OUTDATED, 0);
+        } else {
+            then.accept(response);
+        }
+    }
+
+    private void findMissingRanges() {
+        int startGeneration = generation;
+        nextAt = group.clock.nanoTime() + IDLE_TIMEOUT_NANOS;
+        group.whenApplied(
+                -1,
+                () -> {
+                    List<Long> ranges = payloads.missingRanges(length);
+                    group.runOnDriver(
+                            () -> {
+                                if (startGeneration == generation && stage == Stage.MISSING) {
+                                    enterStage(ranges);
+                                }
+                            });
+                },
+                reason -> {});
+    }
+
+    private void enterStage(@Nullable List<Long> ranges) {
+        if (ranges == null) {
+            nextAt = group.clock.nanoTime() + RETRY_NANOS;
+            return;
+        }
+        missing.clear();
+        for (int i = 0; i < ranges.size(); i += 2) {
+            missing.add(new long[] {ranges.get(i), ranges.get(i + 1)});
+        }
+        nextAt = group.clock.nanoTime();
+        stage = missing.isEmpty() ? Stage.FILES : Stage.PAYLOADS;
+    }
+
+    private void onPayloads(long[] range, ByteBuffer response) {
+        long reached = response.getLong();
+        if (response.hasRemaining()) {
+            ByteBuffer block = response.slice();
+            long recordEnd;
+            try {
+                recordEnd =
+                        group.journal.append(
+                                RecordType.BODIES,
+                                group.id,
+                                range[0],
+                                reached,
+                                0,
+                                block.duplicate(),
+                                false);
+            } catch (JournalFullException e) {
+                // Retry until the disk has space.
+                nextAt = group.clock.nanoTime() + IDLE_TIMEOUT_NANOS / 3;
+                return;
+            }
+            payloads.onBlockReceived(PayloadBlock.replayed(range[0], reached, recordEnd, block));
+            writtenUpTo = recordEnd;
+            receivedBytes += block.remaining();
+        }
+        // Adapt the span to what filled one chunk, or double it if the range has few live payloads.
+        boolean wholeSpan = reached >= Math.min(range[1], range[0] + span);
+        span = Math.clamp(wholeSpan ? 2 * span : reached - range[0], MIN_SPAN, MAX_SPAN);
+        range[0] = reached;
+        if (reached >= range[1]) {
+            missing.remove();
+        }
+        if (missing.isEmpty()) {
+            stage = Stage.FILES;
+        }
+    }
+}

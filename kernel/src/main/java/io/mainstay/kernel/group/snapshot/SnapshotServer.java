@@ -1,0 +1,221 @@
+package io.mainstay.kernel.group.snapshot;
+
+import io.mainstay.kernel.group.engine.GroupApplier;
+import io.mainstay.kernel.group.engine.GroupRunner;
+import io.mainstay.kernel.group.payload.PayloadTransferRange;
+import io.mainstay.kernel.group.transport.BulkLink;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.platform.Disk;
+import io.mainstay.platform.Threads;
+
+import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
+
+/// Serves the payloads and files that this node's snapshots refer to, see [SnapshotFetcher]. Each
+/// request returns one chunk, for which the apply thread examines at most a few thousand entries.
+/// Other threads read the disk.
+public final class SnapshotServer implements BulkLink.Handler {
+
+    /// The request types. The numbers are part of the wire format.
+    ///
+    /// ```
+    /// request:  type (1) | group (4) | snapshot offset (8) | snapshot epoch (4) | arguments
+    /// LENGTH    → total entry bytes of the snapshot (8)
+    /// PAYLOADS  from address (8) | to address (8) | max span to examine (8) | max response bytes (4)
+    ///           → end address of the response (8) | a [PayloadBlock], or nothing if no payload is live
+    /// FILES     → the name and size of each file; the files are pinned for a few seconds
+    /// FILE      name | from position (8) → the bytes from that position
+    /// REPAIR    like PAYLOADS, for a replica with corrupt payloads; reads only the local disk
+    ///           and ignores the snapshot id
+    /// ```
+    /// An empty response means that the snapshot is deleted or is not the latest.
+    public static final byte LENGTH = 1;
+
+    public static final byte PAYLOADS = 2;
+    public static final byte FILES = 3;
+    public static final byte FILE = 4;
+    public static final byte REPAIR = 5;
+
+    private static final int CHUNK_BYTES = 512 << 10;
+
+    static final int HEADER_BYTES = 1 + 4 + 8 + 4;
+
+    private final IntFunction<@Nullable GroupRunner> groups;
+    private final Threads threads;
+
+    /// @param groups looks up a group by id; returns null if this node has no replica
+    public SnapshotServer(IntFunction<@Nullable GroupRunner> groups, Threads threads) {
+        this.groups = groups;
+        this.threads = threads;
+    }
+
+    public static ByteBuffer requestHeader(byte type, int group, OffsetAndEpoch snapshot, int extraBytes) {
+        return ByteBuffer.allocate(HEADER_BYTES + extraBytes)
+                .put(type)
+                .putInt(group)
+                .putLong(snapshot.offset())
+                .putInt(snapshot.epoch());
+    }
+
+    /// Encodes a request for [#PAYLOADS]. The caller flips the buffer, as after [#requestHeader].
+    public static ByteBuffer payloadsRequest(
+            int group, OffsetAndEpoch snapshot, long from, long to, long span, int maxBytes) {
+        return requestHeader(PAYLOADS, group, snapshot, 3 * Long.BYTES + Integer.BYTES)
+                .putLong(from)
+                .putLong(to)
+                .putLong(span)
+                .putInt(maxBytes);
+    }
+
+    /// Encodes a request for a [#FILE]. The caller flips the buffer, as after [#requestHeader].
+    public static ByteBuffer fileRequest(int group, OffsetAndEpoch snapshot, String name, long from) {
+        ByteBuffer fields = new FieldWriter(100).text(name).number(from).finish();
+        return requestHeader(FILE, group, snapshot, fields.remaining()).put(fields);
+    }
+
+    /// Encodes a request for [#REPAIR].
+    public static ByteBuffer repairRequest(int group, long from, long to, int max) {
+        return requestHeader(REPAIR, group, new OffsetAndEpoch(0, 0), 3 * Long.BYTES + Integer.BYTES)
+                .putLong(from)
+                .putLong(to)
+                .putLong(to - from)
+                .putInt(max)
+                .flip();
+    }
+
+    @Override
+    public CompletionStage<ByteBuffer> onRequest(int node, ByteBuffer request) {
+        byte type = request.get();
+        GroupRunner runner = groups.apply(request.getInt());
+        if (runner == null) {
+            return failure("the raft group has no replica on this node");
+        }
+        OffsetAndEpoch snapshot = new OffsetAndEpoch(request.getLong(), request.getInt());
+        return switch (type) {
+            case LENGTH -> readAsync(() -> length(runner.applier(), snapshot));
+            case PAYLOADS, REPAIR ->
+                    payloads(
+                            runner,
+                            type == REPAIR,
+                            request.getLong(),
+                            request.getLong(),
+                            request.getLong(),
+                            request.getInt());
+            case FILES -> files(runner, snapshot);
+            case FILE -> {
+                FieldReader in = new FieldReader(request);
+                String name = in.text();
+                long from = in.number();
+                runner.applier().pinFiles();
+                yield readAsync(() -> readChunk(runner.applier(), name, from));
+            }
+            default -> failure("unknown snapshot request type, possibly from a later release");
+        };
+    }
+
+    private static CompletionStage<ByteBuffer> failure(String reason) {
+        return CompletableFuture.failedFuture(new IOException(reason));
+    }
+
+    private interface ReadTask {
+        ByteBuffer run() throws IOException;
+    }
+
+    private CompletableFuture<ByteBuffer> readAsync(ReadTask task) {
+        CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
+        threads.start(
+                "mainstay-supply",
+                () -> {
+                    try {
+                        response.complete(task.run());
+                    } catch (IOException | RuntimeException | Error e) {
+                        response.completeExceptionally(e);
+                    }
+                });
+        return response;
+    }
+
+    private static ByteBuffer length(GroupApplier applier, OffsetAndEpoch snapshot)
+            throws IOException {
+        return lengthResponse(applier.entryBytesOf(snapshot));
+    }
+
+    /// @param length negative if the snapshot is gone
+    public static ByteBuffer lengthResponse(long length) {
+        return length < 0
+                ? ByteBuffer.allocate(0)
+                : ByteBuffer.allocate(Long.BYTES).putLong(length).flip();
+    }
+
+    /// Lists the files on the apply thread, so that no block is written meanwhile.
+    private static CompletionStage<ByteBuffer> files(GroupRunner runner, OffsetAndEpoch snapshot) {
+        CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
+        runner.group()
+                .whenApplied(
+                        -1,
+                        () -> {
+                            try {
+                                Map<String, Long> files = runner.applier().pinFiles(snapshot);
+                                response.complete(
+                                        files == null ? ByteBuffer.allocate(0) : encodeList(files));
+                            } catch (IOException | RuntimeException e) {
+                                response.completeExceptionally(e);
+                            }
+                        },
+                        reason -> response.completeExceptionally(new IOException(reason)));
+        return response;
+    }
+
+    public static ByteBuffer encodeList(Map<String, Long> files) {
+        FieldWriter out = new FieldWriter(1_000).number(files.size());
+        files.forEach((name, bytes) -> out.text(name).number(bytes));
+        return out.finish();
+    }
+
+    /// Decodes the response to [#FILES]: the size of each file, by name.
+    public static Map<String, Long> decodeList(ByteBuffer response) {
+        Map<String, Long> files = new TreeMap<>();
+        FieldReader in = new FieldReader(response);
+        for (int left = in.count(2); left > 0; left--) {
+            files.put(in.text(), in.number());
+        }
+        return files;
+    }
+
+    private static ByteBuffer readChunk(GroupApplier applier, String name, long from) throws IOException {
+        ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+        try (Disk.File file = applier.openFile(name)) {
+            file.read(chunk, from);
+        }
+        return chunk.flip();
+    }
+
+    private CompletionStage<ByteBuffer> payloads(
+            GroupRunner runner, boolean localOnly, long from, long to, long span, int max) {
+        CompletableFuture<PayloadTransferRange> selection = new CompletableFuture<>();
+        runner.group()
+                .whenApplied(
+                        -1,
+                        () -> {
+                            PayloadTransferRange range = runner.applier().selectForTransfer(from, to, span);
+                            if (range == null) {
+                                selection.completeExceptionally(
+                                        new IOException("the last applied entries are not synced yet"));
+                            } else {
+                                selection.complete(range);
+                            }
+                        },
+                        reason -> selection.completeExceptionally(new IOException(reason)));
+        return selection.thenCompose(range -> readAsync(() -> range.read(max, localOnly)));
+    }
+}

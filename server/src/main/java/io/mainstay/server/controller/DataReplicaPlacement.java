@@ -1,0 +1,48 @@
+package io.mainstay.server.controller;
+
+import io.mainstay.server.health.ClusterStatusSnapshot;
+import io.mainstay.server.health.RaftGroupReport;
+
+import io.mainstay.kernel.cluster.VoterPlan;
+
+import java.util.List;
+
+/// The placement of the data replicas in one status snapshot.
+record DataReplicaPlacement(ClusterStatusSnapshot snapshot) {
+
+    private List<RaftGroupReport> dataGroups() {
+        return snapshot.groups().values().stream().filter(RaftGroupReport::isDataGroup).toList();
+    }
+
+    /// Returns the number of data groups.
+    int groupCount() {
+        return dataGroups().size();
+    }
+
+    /// Returns the number of data groups in which a node is a voter.
+    long voterGroupCount(int node) {
+        return dataGroups().stream().filter(group -> group.voters().contains(node)).count();
+    }
+
+    /// Whether a node is a voter in every data group.
+    boolean isVoterInAll(int node) {
+        return voterGroupCount(node) == dataGroups().size();
+    }
+
+    /// Whether other nodes have all required replicas and are in sync, so that this node's replicas
+    /// are no longer needed.
+    boolean canRelease(int node) {
+        List<RaftGroupReport> all = dataGroups();
+        return !all.isEmpty()
+                && all.stream()
+                        .allMatch(
+                                group ->
+                                        snapshot.leader(group) >= 0
+                                                && !group.voters().contains(node)
+                                                && group.voters().size() >= VoterPlan.REPLICAS
+                                                && group.voters().stream()
+                                                        .allMatch(
+                                                                voter ->
+                                                                        snapshot.isInSync(voter, group)));
+    }
+}

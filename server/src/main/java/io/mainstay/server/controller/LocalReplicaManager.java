@@ -1,0 +1,182 @@
+package io.mainstay.server.controller;
+
+import io.mainstay.server.health.ClusterStatusSnapshot;
+import io.mainstay.server.health.RaftGroupReport;
+
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.PlacementMachine;
+import io.mainstay.kernel.cluster.VoterPlan;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.RaftGroups;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Decides whether this node hosts data replicas. Acquires them when too few other nodes have them.
+/// Releases them when the operator has moved them and the other nodes have them all. Both changes
+/// restart the node. Confined to one thread.
+public final class LocalReplicaManager {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalReplicaManager.class);
+
+    /// The wait before a node acquires replicas without being asked to. Later candidates wait
+    /// longer, so that only one of them acts.
+    private static final int MIN_WAIT_TICKS = 2;
+
+    private static final int TICKS_PER_CANDIDATE = 6;
+
+    /// The wait for each unreachable candidate ahead of this node, which may be restarting to
+    /// acquire the replicas.
+    private static final int TICKS_PER_UNREACHABLE_CANDIDATE = 24;
+
+    private final ClusterManager cluster;
+    private final RaftGroups groups;
+    private final PlacementMachine placement;
+    private final boolean acceptsReplicas;
+    private final CompletableFuture<String> restartRequested;
+    private int ticksMissing;
+
+    /// @param acceptsReplicas whether this node may host data replicas
+    /// @param restartRequested completed with a reason when this node must restart
+    public LocalReplicaManager(
+            ClusterManager cluster,
+            RaftGroups groups,
+            PlacementMachine placement,
+            boolean acceptsReplicas,
+            CompletableFuture<String> restartRequested) {
+        this.cluster = cluster;
+        this.groups = groups;
+        this.placement = placement;
+        this.acceptsReplicas = acceptsReplicas;
+        this.restartRequested = restartRequested;
+    }
+
+    /// Whether a change may be needed. Only then is it worth querying the other nodes.
+    boolean mayNeedChange() {
+        Collection<ClusterMember> members = cluster.members().byNode().values();
+        boolean hasReplicas = !groups.hosted(GroupKind.QUEUES).isEmpty();
+        return !restartRequested.isDone()
+                && members.size() > 1
+                && ReplacementReconciler.supportsReplicaMoves(placement.placement())
+                && (hasReplicas ? isReleaseRequested(members, groups.nodeId()) : acceptsReplicas);
+    }
+
+    private static boolean isReleaseRequested(Collection<ClusterMember> members, int node) {
+        return preference(members, node) == ClusterMember.ReplicaPreference.ELSEWHERE;
+    }
+
+    /// Acquires or releases the replicas if necessary. Called only if [#mayNeedChange].
+    void reconcile(ClusterStatusSnapshot now) {
+        Collection<ClusterMember> members = cluster.members().byNode().values();
+        int self = groups.nodeId();
+        if (!now.canStop(self)) {
+            return;
+        }
+        if (!groups.hosted(GroupKind.QUEUES).isEmpty()) {
+            if (new DataReplicaPlacement(now).canRelease(self)) {
+                releaseReplicas();
+            }
+            return;
+        }
+        int waitTicks = ticksBeforeAcquiring(now, members, self);
+        ticksMissing = waitTicks < 0 ? 0 : ticksMissing + 1;
+        if (waitTicks < 0 || ticksMissing <= waitTicks) {
+            return;
+        }
+        if (preference(members, self) == ClusterMember.ReplicaPreference.WANTED) {
+            acquireReplicas();
+            return;
+        }
+        // Record the intent first, so that the next candidates do not step in while this node
+        // restarts. This overrides an earlier request to move the replicas away, because no other
+        // node can take them.
+        cluster.setReplicaPreference(self, ClusterMember.ReplicaPreference.WANTED)
+                .whenComplete(
+                        (done, failure) -> {
+                            if (failure != null) {
+                                LOG.warn(
+                                        "Cannot announce that this node is acquiring data replicas: {}",
+                                        failure.toString());
+                            }
+                        });
+    }
+
+    private static ClusterMember.ReplicaPreference preference(Collection<ClusterMember> members, int node) {
+        return members.stream()
+                .filter(member -> member.node() == node)
+                .map(ClusterMember::replicaPreference)
+                .findFirst()
+                .orElse(ClusterMember.ReplicaPreference.AS_USUAL);
+    }
+
+    /// Returns for how many consecutive ticks replicas must be missing before this node acquires
+    /// them; -1 if none are missing or another node is responsible.
+    static int ticksBeforeAcquiring(ClusterStatusSnapshot now, Collection<ClusterMember> members, int self) {
+        ReplicaMoveProgress progress = ReplicaMoveProgress.of(now, members);
+        if (progress != null && !progress.isTransferComplete() && progress.to() != 0 && progress.to() != self) {
+            // Nothing is missing: the source keeps its replicas until the target has caught up,
+            // however long the target is down.
+            return -1;
+        }
+        List<Integer> eligible = VoterPlan.dataNodeCandidates(members);
+        long hostCount = eligible.stream().filter(now::hasDataReplicas).count();
+        if (hostCount >= VoterPlan.REPLICAS
+                || now.groups().values().stream().noneMatch(RaftGroupReport::isDataGroup)) {
+            return -1;
+        }
+        List<Integer> candidates =
+                eligible.stream()
+                        .filter(node -> !now.hasDataReplicas(node))
+                        .filter(node -> isUnreachable(now, node) || now.capacity(node).acceptsReplicas())
+                        .toList();
+        if (isReleaseRequested(members, self) && candidates.stream().allMatch(node -> isUnreachable(now, node))) {
+            return MIN_WAIT_TICKS + candidates.size() * TICKS_PER_UNREACHABLE_CANDIDATE;
+        }
+        int position = candidates.indexOf(self);
+        if (position < 0) {
+            return -1;
+        }
+        if (preference(members, self) == ClusterMember.ReplicaPreference.WANTED) {
+            return 0;
+        }
+        return MIN_WAIT_TICKS
+                + candidates.subList(0, position).stream()
+                        .mapToInt(
+                                node ->
+                                        isUnreachable(now, node)
+                                                ? TICKS_PER_UNREACHABLE_CANDIDATE
+                                                : TICKS_PER_CANDIDATE)
+                        .sum();
+    }
+
+    private static boolean isUnreachable(ClusterStatusSnapshot now, int node) {
+        return !now.reports().containsKey(node);
+    }
+
+    private void acquireReplicas() {
+        try {
+            groups.addDataReplicas(placement.placement().queues().groups());
+            restartRequested.complete(
+                    "Too few nodes have data replicas (queues, topics and transactions): restarting this node to acquire them");
+        } catch (IOException e) {
+            LOG.warn("Cannot acquire data replicas on this node: {}", e.toString());
+        }
+    }
+
+    private void releaseReplicas() {
+        try {
+            if (groups.removeDataReplicas()) {
+                restartRequested.complete(
+                        "Other nodes have all data replicas (queues, topics and transactions): restarting this node without them");
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot release the data replicas of this node: {}", e.toString());
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.mainstay.server.controller;
+
+import io.mainstay.server.health.ClusterStatusSnapshot;
+
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.VoterPlan;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Describes the effects of replacing a node with another one.
+///
+/// @param problem the reason why the node cannot be replaced; empty if it can
+/// @param needsNewMachine whether a new machine must join first
+/// @param losesData whether some data exists only on that node; the node stays until that data is
+///     deleted or the operator accepts the loss
+/// @param minRemainingNodes the number of other nodes that must exist before the node is removed
+/// @param steps one message per step
+record NodeReplacementPlan(
+        String problem, boolean needsNewMachine, boolean losesData, int minRemainingNodes, List<String> steps) {
+
+    /// @param singleReplicaQueues the queues that exist only on this node
+    static NodeReplacementPlan of(
+            ClusterStatusSnapshot now, Collection<ClusterMember> members, int node, List<String> singleReplicaQueues) {
+        String name = now.name(node);
+        List<String> leaving =
+                members.stream()
+                        .filter(member -> member.isLeaving() && member.node() != node)
+                        .map(member -> now.name(member.node()))
+                        .toList();
+        if (!leaving.isEmpty()) {
+            return rejected("%s is being replaced: wait until that has finished.".formatted(leaving.getFirst()));
+        }
+        if (now.state() == ClusterStatusSnapshot.State.HALTED) {
+            return rejected(now.summary());
+        }
+        int minRemainingNodes =
+                members.stream()
+                        .filter(member -> member.node() == node)
+                        .mapToInt(ClusterMember::requiredRemainingNodes)
+                        .filter(known -> known > 0)
+                        .findFirst()
+                        .orElse(VoterPlan.requiredRemainingNodes(now.names().size()));
+        boolean needsNewMachine = now.names().size() - 1 < minRemainingNodes;
+        List<String> steps = new ArrayList<>();
+        steps.add(
+                needsNewMachine
+                        ? "A new machine joins with the next invitation."
+                        : "%s takes its place.".formatted(describeSpares(now, node)));
+        int leaderCount = now.leaderCount(node);
+        if (leaderCount > 0) {
+            steps.add(
+                    "The other nodes take over the %d raft groups that %s leads."
+                            .formatted(leaderCount, name));
+        }
+        steps.add(
+                "The new node acquires replicas of all data. Until it has caught up, "
+                        + (now.reports().containsKey(node)
+                                ? "%s keeps its replicas and remains a voter in %d raft groups."
+                                        .formatted(name, voterGroupCount(now, node))
+                                : "no other node may be lost."));
+        if (!singleReplicaQueues.isEmpty()) {
+            steps.add(NodeRemovalPlan.describeLostQueues(singleReplicaQueues));
+        }
+        steps.add(
+                "Then %s is removed. %s"
+                        .formatted(
+                                name,
+                                now.reports().containsKey(node)
+                                        ? "Its process exits and cannot be restarted on its data directory."
+                                        : "If it restarts, it exits and does not rejoin."));
+        return new NodeReplacementPlan("", needsNewMachine, !singleReplicaQueues.isEmpty(), minRemainingNodes, steps);
+    }
+
+    /// Returns the number of raft groups in which the node is a voter.
+    static long voterGroupCount(ClusterStatusSnapshot now, int node) {
+        return now.groups().values().stream()
+                .filter(group -> group.voters().contains(node))
+                .count();
+    }
+
+    /// Names the nodes that have no data replicas yet.
+    private static String describeSpares(ClusterStatusSnapshot now, int node) {
+        String spares =
+                now.names().keySet().stream()
+                        .filter(each -> each != node && !now.hasDataReplicas(each))
+                        .map(now::name)
+                        .collect(Collectors.joining(" or "));
+        return spares.isEmpty() ? "One of the other nodes" : spares;
+    }
+
+    private static NodeReplacementPlan rejected(String reason) {
+        return new NodeReplacementPlan(reason, false, false, 0, List.of());
+    }
+}

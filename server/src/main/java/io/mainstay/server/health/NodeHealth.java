@@ -1,0 +1,318 @@
+package io.mainstay.server.health;
+
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.Impairment;
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.VitalsMonitor;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.platform.Clock;
+import io.mainstay.registry.api.ProtectionView.Scope;
+import io.mainstay.registry.api.ServiceRegistry;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/// Evaluates the node's health and lists each problem with advice. Thread-safe.
+///
+/// @param cluster this node's cluster membership
+/// @param alarm the memory and disk alarm
+/// @param vitals the vitals of all nodes
+/// @param callsPaused whether calls to transaction branches and jobs are paused
+/// @param clocks a message that names the skewed clocks; empty if there are none
+/// @param backupFailure the reason why the last scheduled backup failed, see
+///     [io.mainstay.server.backup.BackupScheduler#failure]
+/// @param ready whether the node serves clients
+/// @param notes notices that deserve attention even on a healthy node, without final periods
+/// @param certificateExpiry the expiry of the certificate presented to clients; `null` without TLS
+public record NodeHealth(
+        RaftGroups groups,
+        ClusterManager cluster,
+        Journal journal,
+        ServiceRegistry registry,
+        ResourceAlarm alarm,
+        VitalsMonitor vitals,
+        boolean callsPaused,
+        Supplier<String> clocks,
+        Supplier<String> backupFailure,
+        BooleanSupplier ready,
+        Supplier<List<String>> notes,
+        @Nullable Instant certificateExpiry,
+        Clock clock) {
+
+    /// The codes of the problems that can persist and have their own alert. See [Problem#code].
+    static final List<String> ALERTED_CODES =
+            List.of(
+                    "node-away",
+                    "node-impaired",
+                    "outgoing-calls-paused",
+                    "no-majority",
+                    "clocks-differ",
+                    "backup-failed",
+                    "link-certificate-ends");
+
+    /// A certificate that expires within this time is reported as a problem.
+    static final Duration CERTIFICATE_WARNING = Duration.ofDays(14);
+
+    /// @param code a stable, machine-readable identifier
+    /// @param problem a message that says what is wrong and why
+    /// @param advice a message that says what to do
+    record Problem(String code, String problem, String advice) {}
+
+    public Map<String, Object> report() {
+        List<Problem> problems = problems();
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put(
+                "state",
+                ready.getAsBoolean() ? problems.isEmpty() ? "HEALTHY" : "DEGRADED" : "NOT_SERVING");
+        fields.put("problems", problems);
+        fields.put("notes", notes.get());
+        return fields;
+    }
+
+    boolean hasProblem(String code) {
+        return problems().stream().anyMatch(problem -> problem.code().equals(code));
+    }
+
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        checkJournal(problems); checkGroups(problems); checkNodes(problems); checkClocks(problems);
+        checkResources(problems);
+        checkImpairedNodes(problems);
+        checkPausedCalls(problems);
+        checkProtection(problems);
+        checkCertificate(problems);
+        checkPeerCertificate(problems);
+        checkBackups(problems);
+        return problems;
+    }
+
+    private void checkJournal(List<Problem> problems) {
+        if (journal.hasFailed()) {
+            problems.add(
+                    new Problem(
+                            "journal-failed",
+                            "The journal accepts no writes: the disk reported an error, so nothing is acknowledged",
+                            "Find the disk error in the node's log and the system log, repair or replace the disk, and restart the node."));
+        }
+    }
+
+    private void checkGroups(List<Problem> problems) {
+        boolean halted = false;
+        List<RaftGroup> permanent = new ArrayList<>();
+        List<RaftGroup> recovering = new ArrayList<>();
+        for (RaftGroup group : groups.hosted()) {
+            RaftGroup.GroupStatus status = group.status();
+            if (status.role() != RaftGroup.Role.FENCED && lacksMajority(status.voters())) {
+                halted = true;
+            } else if (!status.role().hasLeader()) {
+                (group.isPermanentlyFenced() ? permanent : recovering).add(group);
+            }
+        }
+        // A failed journal stops every raft group, so advice on single groups would not help.
+        if (!journal.hasFailed()) {
+            groupsDown(
+                    permanent,
+                    "It will not recover automatically. The log names the entry or file; restart the node, and if that does not help, restore a backup.",
+                    problems);
+            groupsDown(
+                    recovering,
+                    "It should recover automatically within seconds; if it does not, check the log.",
+                    problems);
+        }
+        if (halted) {
+            problems.add(
+                    new Problem(
+                            "no-majority",
+                            "Too many nodes are unreachable: registry reads and heartbeats still work, but no changes are accepted",
+                            "Start the nodes that are down. The cluster resumes automatically once a majority is up."));
+        }
+    }
+
+    private static void groupsDown(List<RaftGroup> groups, String advice, List<Problem> problems) {
+        if (!groups.isEmpty()) {
+            RaftGroup first = groups.getFirst();
+            String problem = groupsDown(first.name(), first.status().role(), groups.size() - 1);
+            problems.add(new Problem("raft-group-down", problem, advice));
+        }
+    }
+
+    /// Builds one message for any number of groups. The first group's name is enough to find the
+    /// cause in the log.
+    static String groupsDown(String name, RaftGroup.Role role, int more) {
+        return "Raft group %s is out of service (%s)%s: the services and queues in %s accept no changes"
+                .formatted(
+                        name,
+                        role,
+                        more == 0 ? "" : more == 1 ? ", and one more" : ", and " + more + " more",
+                        more == 0 ? "it" : "them");
+    }
+
+    /// Without a majority a raft group has no leader, even if this replica has not noticed yet.
+    private boolean lacksMajority(List<Integer> voters) {
+        long reachable =
+                voters.stream()
+                        .filter(node -> node == groups.nodeId() || cluster.isReachable(node))
+                        .count();
+        return reachable <= voters.size() / 2;
+    }
+
+    private void checkNodes(List<Problem> problems) {
+        for (ClusterMember member : cluster.members().byNode().values()) {
+            if (member.node() != groups.nodeId() && !cluster.isReachable(member.node())) {
+                problems.add(
+                        new Problem(
+                                "node-away",
+                                "Node %s is unreachable at %s: queues whose only replica is on it are unavailable"
+                                        .formatted(
+                                                cluster.displayName(member.node()),
+                                                member.address()),
+                                "Restart it; until then 'mainstay cluster status' shows how many more nodes may be lost. If it is permanently lost, run 'mainstay cluster replace %s' to replace it with another machine."
+                                        .formatted(
+                                                ClusterStatusSnapshot.commandLineName(
+                                                        cluster.members().names(),
+                                                        member.node()))));
+            }
+        }
+    }
+
+    private void checkClocks(List<Problem> problems) {
+        String skew = clocks.get();
+        if (!skew.isEmpty()) {
+            problems.add(
+                    new Problem(
+                            "clocks-differ",
+                            withoutFinalPeriod(skew),
+                            "Synchronize the clocks with NTP; no restart is needed. Until then TTLs, delays and timeouts may fire early or late."));
+        }
+    }
+
+    private void checkResources(List<Problem> problems) {
+        if (alarm.isDiskLow()) {
+            problems.add(
+                    new Problem(
+                            "disk-low",
+                            "Free disk space is below the watermark, so publishers are blocked and changes are rejected",
+                            "Free space on the disk of the data directory, or let consumers drain their queues: 'mainstay queue list --sort bytes' shows the largest."));
+        }
+        if (alarm.memory().isLow()) {
+            problems.add(
+                    new Problem(
+                            "memory-low",
+                            "Memory is low, so publishers are blocked: " + alarm.memory().describe(),
+                            "Look for clients with many unacked deliveries and for long-running transactions, or give the node more memory."));
+        }
+    }
+
+    /// Skips this node's own disk and memory, which are reported as separate problems.
+    private void checkImpairedNodes(List<Problem> problems) {
+        vitals.impairedNodes()
+                .forEach(
+                        (node, impairments) -> {
+                            if (node != groups.nodeId()) {
+                                problems.add(impaired(node, impairments));
+                            } else if (impairments.contains(Impairment.SLOW)) {
+                                problems.add(impaired(node, Set.of(Impairment.SLOW)));
+                            }
+                        });
+        if (groups.isQuorumDiskLow()) {
+            problems.add(
+                    new Problem(
+                            "quorum-disk-low",
+                            "A majority of replicas is low on disk, so publishers are blocked and changes are rejected on all nodes",
+                            "Free disk space on those nodes, or let consumers drain their queues."));
+        }
+    }
+
+    private Problem impaired(int node, Set<Impairment> impairments) {
+        return new Problem(
+                "node-impaired",
+                "Node %s is %s, so it leads no raft group that a healthier node can lead"
+                        .formatted(cluster.displayName(node), Impairment.describe(impairments)),
+                impairments.equals(Set.of(Impairment.SLOW))
+                        ? "Check its CPU, disk and network. It leads again once it keeps up."
+                        : "Run 'mainstay status' against that node for details. It leads again once its alarm has cleared.");
+    }
+
+    private void checkPausedCalls(List<Problem> problems) {
+        if (callsPaused) {
+            problems.add(
+                    new Problem(
+                            "outgoing-calls-paused",
+                            "Outgoing calls are paused: no transaction advances and no job runs",
+                            "Restart the node without --pause-outgoing-calls when it may call your services."));
+        }
+    }
+
+    private void checkProtection(List<Problem> problems) {
+        var view = registry.protection();
+        Scope tripped =
+                view.global().tripped()
+                        ? view.global()
+                        : view.services().stream().filter(Scope::tripped).findFirst().orElse(null);
+        if (tripped != null) {
+            problems.add(
+                    new Problem(
+                            "evictions-held",
+                            withoutFinalPeriod(tripped.explanation()),
+                            "If the network between the instances and this node is broken, repair it; if they are really down, run 'mainstay registry release' to evict them."));
+        }
+    }
+
+    /// Clients embed a problem in a longer text and add their own punctuation.
+    private static String withoutFinalPeriod(String message) {
+        return message.endsWith(".") ? message.substring(0, message.length() - 1) : message;
+    }
+
+    private void checkCertificate(List<Problem> problems) {
+        if (certificateExpiry == null) {
+            return;
+        }
+        long remainingMs = certificateExpiry.toEpochMilli() - clock.wallMs();
+        if (remainingMs < CERTIFICATE_WARNING.toMillis()) {
+            problems.add(
+                    new Problem(
+                            "certificate-ends",
+                            remainingMs < 0
+                                    ? "The node's certificate has expired, so clients reject it"
+                                    : "The node's certificate expires in %d days"
+                                            .formatted(Duration.ofMillis(remainingMs).toDays()),
+                            "Install a new certificate at the path in 'tls.certificate', and restart the node."));
+        }
+    }
+
+    private void checkBackups(List<Problem> problems) {
+        String failure = backupFailure.get();
+        if (!failure.isEmpty()) {
+            problems.add(
+                    new Problem(
+                            "backup-failed",
+                            "The scheduled backup failed: " + failure,
+                            "It is retried every ten minutes. Check that the directory in 'backup.folder' is writable by the node and has enough free space."));
+        }
+    }
+
+    /// The peer certificate renews automatically, so it is close to expiry only if renewal fails.
+    private void checkPeerCertificate(List<Problem> problems) {
+        Instant expiry = cluster.certificateExpiry();
+        if (expiry != null
+                && expiry.isBefore(Instant.ofEpochMilli(clock.wallMs()).plus(CERTIFICATE_WARNING))) {
+            problems.add(
+                    new Problem(
+                            "link-certificate-ends",
+                            "This node's peer certificate expires on %s and could not be renewed; after that, the other nodes will reject this node"
+                                    .formatted(expiry),
+                            "Search the log for 'Cannot renew'. Renewal is retried every second, so fix the cause: usually a wrong clock or a read-only data directory."));
+        }
+    }
+}

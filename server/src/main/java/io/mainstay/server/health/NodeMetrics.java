@@ -1,0 +1,210 @@
+package io.mainstay.server.health;
+
+import io.mainstay.server.node.NodeCore;
+
+import com.sun.management.ThreadMXBean;
+
+import io.mainstay.cli.BuildInfo;
+import io.mainstay.common.MetricRegistry;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.platform.Disk;
+import io.mainstay.server.trace.NodeTracing;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.DoubleSupplier;
+
+/// The node's Prometheus metrics. Their cardinality does not grow with services or instances,
+/// because names chosen by clients are never labels.
+public final class NodeMetrics implements MetricRegistry, AutoCloseable {
+
+    private final PrometheusMeterRegistry meters =
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final JvmGcMetrics gc = new JvmGcMetrics();
+    private final List<DoubleSupplier> sources = new CopyOnWriteArrayList<>();
+
+    public NodeMetrics(RaftGroups groups, Journal journal) {
+        new JvmMemoryMetrics().bindTo(meters);
+        new JvmThreadMetrics().bindTo(meters);
+        new ProcessorMetrics().bindTo(meters);
+        new UptimeMetrics().bindTo(meters);
+        if (ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads) {
+            FunctionCounter.builder(
+                            "mainstay.jvm.allocated",
+                            threads,
+                            ThreadMXBean::getTotalThreadAllocatedBytes)
+                    .description("Heap bytes allocated since the start")
+                    .baseUnit("bytes")
+                    .register(meters);
+        }
+        gc.bindTo(meters);
+        registerJournal(journal);
+        FunctionCounter.builder("mainstay.journal.relocated", groups, RaftGroups::relocatedBytes)
+                .description("Bytes of old messages rewritten to free journal segments")
+                .baseUnit("bytes")
+                .register(meters);
+        groups.hosted().forEach(this::registerGroup);
+    }
+
+    private void registerJournal(Journal journal) {
+        FunctionCounter.builder("mainstay.journal.appended", journal, j -> j.stats().end())
+                .baseUnit("bytes")
+                .register(meters);
+        FunctionCounter.builder("mainstay.journal.syncs", journal, j -> j.stats().syncs())
+                .register(meters);
+        FunctionCounter.builder("mainstay.journal.sync", journal, j -> j.stats().syncNanos() / 1e9)
+                .baseUnit("seconds")
+                .register(meters);
+        Gauge.builder("mainstay.journal.segments", journal, j -> j.stats().segments())
+                .register(meters);
+        Gauge.builder("mainstay.journal.failed", journal, j -> j.hasFailed() ? 1 : 0).register(meters);
+        Gauge.builder("mainstay.journal.full", journal, j -> j.isFull() ? 1 : 0).register(meters);
+    }
+
+    private void registerGroup(RaftGroup group) {
+        Tags tags = Tags.of("group", group.name());
+        Gauge.builder(
+                        "mainstay.group.leader",
+                        group,
+                        g -> g.status().role() == RaftGroup.Role.LEADER ? 1 : 0)
+                .tags(tags)
+                .register(meters);
+        Gauge.builder("mainstay.group.served", group, g -> g.status().role().hasLeader() ? 1 : 0)
+                .description("Whether the raft group has a leader, on this node or another")
+                .tags(tags)
+                .register(meters);
+        Gauge.builder("mainstay.group.voters", group, g -> g.status().voters().size())
+                .description(
+                        "Number of voters in the raft group; a majority of them stores each acknowledged change")
+                .tags(tags)
+                .register(meters);
+        FunctionCounter.builder("mainstay.group.applied", group, g -> g.status().appliedOffset())
+                .tags(tags)
+                .register(meters);
+        FunctionCounter.builder("mainstay.group.rebuilds", group, g -> g.status().rebuilds())
+                .tags(tags)
+                .register(meters);
+    }
+
+    /// Registers the node-level metrics that operators and alerts use.
+    public void registerNode(NodeHealth health, NodeCore core) {
+        Gauge.builder("mainstay.ready", core, c -> c.isReady() ? 1 : 0)
+                .description("Whether the node serves clients")
+                .register(meters);
+        Gauge.builder("mainstay.problems", health, h -> h.problems().size())
+                .description("Number of problems that 'mainstay status' reports")
+                .register(meters);
+        Gauge.builder("mainstay.release", () -> 1)
+                .description("Release of the node, in the label; the value is always 1")
+                .tags(Tags.of("release", BuildInfo.current().toString()))
+                .register(meters);
+        for (String code : NodeHealth.ALERTED_CODES) {
+            Gauge.builder("mainstay.problem", health, h -> h.hasProblem(code) ? 1 : 0)
+                    .description("Whether 'mainstay status' reports the problem with this code")
+                    .tags(Tags.of("code", code))
+                    .register(meters);
+        }
+        Gauge.builder("mainstay.disk.free", core.platform().disk(), NodeMetrics::freeBytes)
+                .baseUnit("bytes")
+                .register(meters);
+        Instant expiry = health.certificateExpiry();
+        double expirySeconds = expiry == null ? Double.NaN : expiry.getEpochSecond();
+        Gauge.builder("mainstay.certificate.end", () -> expirySeconds)
+                .baseUnit("seconds")
+                .description("Expiry of the TLS certificate as Unix time; NaN without TLS")
+                .register(meters);
+    }
+
+    private static double freeBytes(Disk disk) {
+        try {
+            return disk.usableBytes();
+        } catch (IOException unknown) {
+            return Double.NaN;
+        }
+    }
+
+    @Override
+    public void gauge(Metric metric, DoubleSupplier value) {
+        Gauge.builder(metric.name(), value, DoubleSupplier::getAsDouble)
+                .description(orNull(metric.description()))
+                .baseUnit(orNull(metric.unit()))
+                .tags(tags(metric))
+                .strongReference(true)
+                .register(meters);
+    }
+
+    @Override
+    public void counter(Metric metric, DoubleSupplier value) {
+        // The meter holds only a weak reference to its source.
+        sources.add(value);
+        FunctionCounter.builder(metric.name(), value, DoubleSupplier::getAsDouble)
+                .description(orNull(metric.description()))
+                .baseUnit(orNull(metric.unit()))
+                .tags(tags(metric))
+                .register(meters);
+    }
+
+    private static @Nullable String orNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
+    private static Tags tags(Metric metric) {
+        return metric.labels().entrySet().stream()
+                .reduce(
+                        Tags.empty(),
+                        (tags, label) -> tags.and(label.getKey(), label.getValue()),
+                        Tags::and);
+    }
+
+    public void registerAlarm(ResourceAlarm alarm) {
+        MemoryAlarm memory = alarm.memory();
+        Gauge.builder("mainstay.memory.low", memory, m -> m.isLow() ? 1 : 0)
+                .description("Whether publishers are blocked because memory is low")
+                .register(meters);
+        Gauge.builder("mainstay.memory.live", memory, MemoryAlarm::usedBytes)
+                .baseUnit("bytes")
+                .description("Live heap and direct buffer memory, excluding garbage")
+                .register(meters);
+        Gauge.builder("mainstay.memory.watermark", memory, MemoryAlarm::limitBytes)
+                .baseUnit("bytes")
+                .register(meters);
+    }
+
+    public void registerTracing(NodeTracing tracing) {
+        FunctionCounter.builder("mainstay.traces.sent", tracing, NodeTracing::sent)
+                .description("Spans accepted by the collector")
+                .register(meters);
+        FunctionCounter.builder("mainstay.traces.lost", tracing, NodeTracing::lost)
+                .description(
+                        "Spans dropped because the export failed or too many were pending")
+                .register(meters);
+    }
+
+    /// Returns all metrics in the Prometheus text format.
+    String scrape() {
+        return meters.scrape();
+    }
+
+    @Override
+    public void close() {
+        gc.close();
+        meters.close();
+    }
+}

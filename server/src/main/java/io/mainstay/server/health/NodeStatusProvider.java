@@ -1,0 +1,97 @@
+package io.mainstay.server.health;
+
+import io.mainstay.server.node.NodeCore;
+
+import io.mainstay.head.base.NodeStatus;
+import io.mainstay.head.base.ProcessStats;
+import io.mainstay.kernel.cluster.Impairment;
+import io.mainstay.kernel.cluster.VitalsMonitor;
+import io.mainstay.server.history.NodeHistory;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Provides the node's status to the heads.
+///
+/// @param diskLimitBytes the free disk space below which writes are rejected
+public record NodeStatusProvider(
+        NodeCore core,
+        NodeOverview nodeOverview,
+        NodeHistory nodeHistory,
+        NodeMetrics nodeMetrics,
+        ResourceAlarm alarm,
+        VitalsMonitor vitals,
+        long diskLimitBytes,
+        ProcessProbe probe,
+        @Nullable Instant certificateExpiry)
+        implements NodeStatus {
+
+    @Override
+    public Map<String, Object> overview() {
+        return nodeOverview.report();
+    }
+
+    @Override
+    public Map<String, Object> history(long lastMs, long stepMs) {
+        return nodeHistory.query(lastMs, stepMs);
+    }
+
+    @Override
+    public boolean isReady() {
+        return core.isReady();
+    }
+
+    @Override
+    public String metrics() {
+        return nodeMetrics.scrape();
+    }
+
+    @Override
+    public Resources resources() {
+        MemoryAlarm memory = alarm.memory();
+        return new Resources(
+                memory.usedBytes(),
+                memory.limitBytes(),
+                memory.isLow(),
+                freeBytes(),
+                diskLimitBytes,
+                alarm.isDiskLow());
+    }
+
+    @Override
+    public List<PeerAlarm> peerAlarms() {
+        List<PeerAlarm> alarms = new ArrayList<>();
+        vitals.impairedNodes()
+                .forEach(
+                        (node, impairments) -> {
+                            if (node != core.groups().nodeId()) {
+                                alarms.add(
+                                        new PeerAlarm(
+                                                core.cluster().nameOf(node),
+                                                impairments.contains(Impairment.MEMORY_LOW),
+                                                impairments.contains(Impairment.DISK_LOW)));
+                            }
+                        });
+        alarms.removeIf(each -> !each.memoryLow() && !each.diskLow());
+        return alarms;
+    }
+
+    @Override
+    public ProcessStats process() {
+        return probe.read();
+    }
+
+    private long freeBytes() {
+        try {
+            return core.platform().disk().usableBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.mainstay.server.health;
+
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.RegistryView;
+import io.mainstay.registry.api.RegistryView.Change;
+import io.mainstay.registry.api.ServiceInstancesView;
+
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/// Reports history events for instances that were added, were removed or are no longer UP. When
+/// changes are rare, each tick reports them. Otherwise a token bucket allows one summary per
+/// minute, which bounds the events per day. Confined to one thread.
+final class RegistryEventReporter {
+
+    /// The token bucket: the burst size in events, and the number of ticks that earn one more
+    /// event.
+    private static final int BURST = 20;
+
+    private static final int TICKS_PER_EVENT = 12;
+
+    private static final int MAX_LISTED = 5;
+    private static final int MAX_SERVICES = 1_000;
+
+    private final ServiceRegistry registry;
+    private final Consumer<String> sink;
+    private final LostServiceTracker lostServices;
+    private final Map<String, Long> lastSequences = new HashMap<>();
+    private final Map<Service, Counts> unreported = new LinkedHashMap<>();
+    private int overflowChanges;
+    private int tokens = BURST * TICKS_PER_EVENT;
+
+    private record Service(String namespace, String name) {}
+
+    private static final class Counts {
+        private int added;
+        private int removed;
+        private int down;
+    }
+
+    /// Does not report instances that are already registered.
+    RegistryEventReporter(ServiceRegistry registry, LostServiceTracker lostServices, Consumer<String> sink) {
+        this.registry = registry;
+        this.lostServices = lostServices;
+        this.sink = sink;
+        for (String namespace : registry.namespaces()) {
+            lastSequences.put(namespace, registry.view(namespace).sequence());
+        }
+    }
+
+    /// Must be called at a fixed interval.
+    void tick() {
+        TreeSet<String> namespaces = new TreeSet<>(registry.namespaces());
+        namespaces.addAll(lastSequences.keySet());
+        for (String namespace : namespaces) {
+            RegistryView view = registry.view(namespace);
+            long last = lastSequences.getOrDefault(namespace, 0L);
+            for (Change change : view.recent()) {
+                if (change.sequence() > last) {
+                    count(change);
+                }
+            }
+            if (view.services().isEmpty() && view.recent().isEmpty()) {
+                lastSequences.remove(namespace);
+            } else {
+                lastSequences.put(namespace, view.sequence());
+            }
+        }
+        tokens = Math.min(tokens + 1, BURST * TICKS_PER_EVENT);
+        if (!unreported.isEmpty() && tokens >= TICKS_PER_EVENT) {
+            tokens -= TICKS_PER_EVENT;
+            sink.accept(describeChanges());
+            unreported.clear();
+            overflowChanges = 0;
+        }
+    }
+
+    private void count(Change change) {
+        Service service =
+                new Service(change.instance().key().namespace(), change.instance().key().service());
+        boolean down =
+                change.kind() == RegistryView.Kind.MODIFIED
+                        && change.instance().status() != ServiceInstanceStatus.UP;
+        if (change.kind() == RegistryView.Kind.MODIFIED && !down) {
+            return;
+        }
+        if (change.kind() == RegistryView.Kind.DELETED) {
+            lostServices.onInstanceRemoved(change);
+        }
+        if (unreported.size() == MAX_SERVICES && !unreported.containsKey(service)) {
+            overflowChanges++;
+            return;
+        }
+        Counts counts = unreported.computeIfAbsent(service, ignored -> new Counts());
+        switch (change.kind()) {
+            case ADDED -> counts.added++;
+            case DELETED -> counts.removed++;
+            case MODIFIED -> counts.down++;
+        }
+    }
+
+    private String describeChanges() {
+        StringBuilder text = new StringBuilder();
+        Iterator<Map.Entry<Service, Counts>> each = unreported.entrySet().iterator();
+        for (int i = 0; i < MAX_LISTED && each.hasNext(); i++) {
+            Map.Entry<Service, Counts> entry = each.next();
+            text.append(i == 0 ? "" : "; ").append(describeService(entry.getKey(), entry.getValue()));
+        }
+        int more = unreported.size() - MAX_LISTED;
+        if (more > 0) {
+            text.append("; and ")
+                    .append(more)
+                    .append(more == 1 ? " more service" : " more services");
+        }
+        if (overflowChanges > 0) {
+            text.append(", and ").append(overflowChanges).append(" changes in other services");
+        }
+        return text.toString();
+    }
+
+    private String describeService(Service service, Counts counts) {
+        ServiceInstancesView view = registry.view(service.namespace()).service(service.name());
+        int remaining = view == null ? 0 : view.instances().size();
+        long up =
+                view == null
+                        ? 0
+                        : view.instances().stream()
+                                .filter(instance -> instance.status() == ServiceInstanceStatus.UP)
+                                .count();
+        StringBuilder text = new StringBuilder(displayName(service.namespace(), service.name()));
+        text.append(":");
+        append(text, counts.removed, "removed"); append(text, counts.added, "added");
+        append(text, counts.down, "no longer UP");
+        return text.append(remaining == 0 ? ", none left" : ", %d of %d UP".formatted(up, remaining))
+                .toString();
+    }
+
+    /// Formats a service name for display. Omits the default namespace, which is the only one for
+    /// most users.
+    static String displayName(String namespace, String service) {
+        return namespace.equals("default")
+                ? truncate(service)
+                : truncate(service) + " (" + truncate(namespace) + ")";
+    }
+
+    private static String truncate(String name) {
+        return name.length() <= 40 ? name : name.substring(0, 39) + "…";
+    }
+
+    private static void append(StringBuilder text, int count, String label) {
+        if (count > 0) {
+            text.append(text.charAt(text.length() - 1) == ':' ? " " : ", ")
+                    .append(count)
+                    .append(' ')
+                    .append(label);
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package io.mainstay.server.health;
+
+import io.mainstay.server.controller.NodeRemovalPlan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.kernel.cluster.Impairment;
+import io.mainstay.kernel.group.GroupKind;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+class ClusterStatusSnapshotTest {
+
+    private static final int META = GroupKind.META.id(1);
+    private static final int QUEUES = GroupKind.QUEUES.id(1);
+
+    private static RaftGroupReport meta(List<Integer> voters, long applied) {
+        return new RaftGroupReport(META, "meta", 5, 1, voters, applied, 20_001);
+    }
+
+    private static List<RaftGroupReport> queues() {
+        return List.of(new RaftGroupReport(QUEUES, "1", 1, 1, List.of(1), 9, 10));
+    }
+
+    /// @param up the nodes that respond; each has applied everything
+    private static ClusterStatusSnapshot snapshot(int nodes, List<Integer> voters, Integer... up) {
+        Map<Integer, String> names = new TreeMap<>();
+        for (int node = 1; node <= nodes; node++) {
+            names.put(node, "n" + node);
+        }
+        Map<Integer, List<RaftGroupReport>> reports = new TreeMap<>();
+        for (int node : up) {
+            List<RaftGroupReport> facts = new java.util.ArrayList<>(List.of(meta(voters, 20_000)));
+            if (node == 1) {
+                facts.addAll(queues());
+            }
+            reports.put(node, facts);
+        }
+        return new ClusterStatusSnapshot(names, reports, Map.of(), Map.of(), Map.of());
+    }
+
+    @Test
+    void singleNodeCannotStop() {
+        ClusterStatusSnapshot one = snapshot(1, List.of(1), 1);
+        assertThat(one.canStop(1)).isFalse();
+        assertThat(one.stopMessage(1)).isEqualTo("No: n1 is the only node.");
+        assertThat(one.summary()).startsWith("One node:");
+    }
+
+    @Test
+    void secondOfTwoNodesCanStop() {
+        ClusterStatusSnapshot two = snapshot(2, List.of(1), 1, 2);
+        assertThat(two.canStop(1)).isFalse();
+        assertThat(two.stopMessage(1)).contains("it is the only voter");
+        assertThat(two.canStop(2)).isTrue();
+        assertThat(two.summary()).startsWith("Two nodes: without n1");
+        assertThat(two.state()).as("as safe as two can be").isEqualTo(ClusterStatusSnapshot.State.HEALTHY);
+    }
+
+    @Test
+    void removedNodeBrieflyRemainsAVoter() {
+        ClusterStatusSnapshot two = snapshot(2, List.of(1, 2, 3), 1, 2);
+        assertThat(two.summary())
+                .isEqualTo("No node may be lost at this moment: a node was just removed.");
+        assertThat(two.stopMessage(2)).endsWith("since a node was just removed.");
+        assertThat(two.state()).isEqualTo(ClusterStatusSnapshot.State.DEGRADED);
+    }
+
+    @Test
+    void anyOfThreeNodesCanStopWhileAllAreUp() {
+        ClusterStatusSnapshot three = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
+        assertThat(List.of(1, 2, 3)).allMatch(three::canStop);
+        assertThat(three.stopMessage(1)).contains("Its queues are unavailable");
+        assertThat(three.stopMessage(2)).doesNotContain("queues");
+        assertThat(three.summary()).startsWith("Any one node may be lost");
+        ClusterStatusSnapshot two = snapshot(3, List.of(1, 2, 3), 1, 3);
+        assertThat(two.canStop(1)).isFalse();
+        assertThat(two.canStop(2)).as("it is away already").isTrue();
+        assertThat(two.stopMessage(3)).contains("n2 is unreachable");
+        assertThat(two.summary()).startsWith("No node may be lost at this moment: n2");
+        ClusterStatusSnapshot one = snapshot(3, List.of(1, 2, 3), 1);
+        assertThat(one.summary()).startsWith("The cluster has no quorum: n2, n3 are unreachable");
+        assertThat(three.state()).isEqualTo(ClusterStatusSnapshot.State.HEALTHY);
+        assertThat(two.state()).isEqualTo(ClusterStatusSnapshot.State.DEGRADED);
+        assertThat(one.state()).isEqualTo(ClusterStatusSnapshot.State.HALTED);
+        ClusterStatusSnapshot leaderless = snapshot(3, List.of(1, 2, 3), 2, 3);
+        RaftGroupReport meta = leaderless.groups().get(META);
+        assertThat(leaderless.leader(meta)).as("its leader is away").isEqualTo(-1);
+        assertThat(leaderless.lag(meta)).isEqualTo(Map.of(2, 0L, 3, 0L));
+    }
+
+    /// Five nodes, three of which have data replicas.
+    private static ClusterStatusSnapshot five(Integer... up) {
+        ClusterStatusSnapshot all = snapshot(5, List.of(1, 2, 3, 4, 5), up);
+        Map<Integer, List<RaftGroupReport>> reports = new TreeMap<>(all.reports());
+        RaftGroupReport queues = new RaftGroupReport(QUEUES, "1", 1, up[0], List.of(1, 2, 3), 9, 10);
+        reports.replaceAll(
+                (node, facts) ->
+                        node > 3 ? facts : List.of(meta(List.of(1, 2, 3, 4, 5), 20_000), queues));
+        return new ClusterStatusSnapshot(all.names(), reports, Map.of(), Map.of(), Map.of());
+    }
+
+    @Test
+    void twoOfFiveCanFailUnlessBothHaveDataReplicas() {
+        assertThat(five(1, 2, 3, 4, 5).summary())
+                .isEqualTo(
+                        "Any one node may be lost, or two if one of them has no data replicas.");
+        ClusterStatusSnapshot four = five(1, 3, 4, 5);
+        assertThat(four.summary())
+                .isEqualTo("No node with data replicas may be lost at this moment: n2 is unreachable.");
+        assertThat(four.canStop(5)).isTrue();
+        assertThat(four.canStop(3)).isFalse();
+        assertThat(five(1, 4, 5).summary())
+                .startsWith("Durable queues, topics and transactions have no quorum: n2, n3");
+    }
+
+    @Test
+    void laggingVoterDoesNotCount() {
+        ClusterStatusSnapshot all = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
+        Map<Integer, List<RaftGroupReport>> reports = new TreeMap<>(all.reports());
+        reports.put(3, List.of(meta(List.of(1, 2, 3), 5_000)));
+        ClusterStatusSnapshot late =
+                new ClusterStatusSnapshot(all.names(), reports, Map.of(2, 12_345L), Map.of(), Map.of());
+        assertThat(late.clockSkewMessage()).contains("n2 is 12.3 s ahead");
+        assertThat(all.clockSkewMessage()).isEmpty();
+        assertThat(late.lag(3)).isEqualTo(15_000);
+        assertThat(late.lag(2)).isZero();
+        assertThat(late.canStop(2)).isFalse();
+        assertThat(late.stopMessage(2)).contains("has not caught up yet");
+        assertThat(late.canStop(3)).isTrue();
+    }
+
+    @Test
+    void voterThatLacksOneEntryCountsOnlyOnceItHasCaughtUp() {
+        ClusterStatusSnapshot all = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
+        Map<Integer, List<RaftGroupReport>> reports = new TreeMap<>(all.reports());
+        reports.put(3, List.of(meta(List.of(1, 2, 3), 19_999)));
+        ClusterStatusSnapshot late =
+                new ClusterStatusSnapshot(all.names(), reports, Map.of(), Map.of(), Map.of());
+
+        assertThat(late.stopMessage(2)).startsWith("No").contains("n3 has not caught up yet");
+        assertThat(late.with(late.lagging(), Map.of()).canStop(2)).isTrue();
+    }
+
+    @Test
+    void impairedNodeDegradesTheCluster() {
+        ClusterStatusSnapshot low =
+                snapshot(3, List.of(1, 2, 3), 1, 2, 3)
+                        .with(Set.of(), Map.of(3, Set.of(Impairment.DISK_LOW)));
+
+        assertThat(low.state()).isEqualTo(ClusterStatusSnapshot.State.DEGRADED);
+        assertThat(low.summary())
+                .startsWith("Any one node may be lost.")
+                .endsWith(" n3 is low on disk.");
+        assertThat(low.stopMessage(2)).endsWith("The cluster then depends on n3, which is low on disk.");
+        assertThat(low.stopMessage(3)).doesNotContain("depend");
+    }
+
+    @Test
+    void criticalZoneIsReported() {
+        ClusterStatusSnapshot three = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
+        assertThat(three.zoneMessage(Map.of(1, "", 2, "", 3, ""))).isEmpty();
+        assertThat(three.zoneMessage(Map.of(1, "a", 2, "b", 3, "c")))
+                .isEqualTo("Any one zone may be lost.");
+        assertThat(three.zoneMessage(Map.of(1, "a", 2, "b", 3, "b")))
+                .endsWith("quorum: b (n2, n3).");
+    }
+
+    @Test
+    void reportSurvivesEncoding() {
+        List<RaftGroupReport> told = List.of(meta(List.of(1, 2), 7), queues().getFirst());
+        NodeReport report =
+                new NodeReport(
+                        told, 1_700_000_000_000L, Map.of(QUEUES, 5L), new NodeCapacity(9, 8, 7, true));
+        assertThat(NodeReport.read(report.write())).isEqualTo(report);
+        assertThat(report.clockOffsetMs(1_699_999_999_000L, 1_699_999_999_200L)).isEqualTo(900);
+    }
+
+    @Test
+    void nodeCanBeRemovedIfQuorumRemains() {
+        ClusterStatusSnapshot three = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
+        NodeRemovalPlan second = NodeRemovalPlan.of(three, 2, List.of(), nodes -> nodes < 3 ? 1 : 3);
+        assertThat(second.problem()).isEmpty();
+        assertThat(second.losesData()).isFalse();
+        assertThat(second.steps())
+                .anyMatch(step -> step.contains("of the 2 remaining nodes, 1 is a voter"));
+        assertThat(NodeRemovalPlan.of(three, 1, List.of(), nodes -> 1).losesData()).isTrue();
+        ClusterStatusSnapshot lost = snapshot(3, List.of(1, 2, 3), 2, 3);
+        assertThat(NodeRemovalPlan.of(lost, 1, List.of(), nodes -> 1).losesData()).isTrue();
+        assertThat(NodeRemovalPlan.of(lost, 2, List.of(), nodes -> 1).problem()).contains("n1 is unreachable");
+        assertThat(NodeRemovalPlan.of(snapshot(2, List.of(1), 1, 2), 1, List.of(), nodes -> 1).problem())
+                .contains("it is the only voter");
+    }
+}
