@@ -117,7 +117,7 @@ final class JoinHandler {
     /// Returns how many data groups the new node hosts. Three nodes hold the data replicas; further
     /// nodes access them remotely.
     private int dataGroupsToHost(ClusterMembers members, ClusterMember joined) {
-        List<RaftGroup> queues = groups.hosted(GroupKind.QUEUES);
+        List<RaftGroup> queues = groups.hosted(GroupKind.DATA);
         // Nodes that joined earlier count even if they are not voters yet.
         int rank = VoterPlan.dataNodeCandidates(members.byNode().values()).indexOf(joined.node());
         if (queues.isEmpty() || rank >= VoterPlan.REPLICAS) {

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 ///
 /// @param node the new node's raft id
 /// @param services the number of `SERVICES` groups in the cluster
-/// @param queues the number of `QUEUES` groups, counted from the first, of which the node gets
+/// @param queues the number of `DATA` groups, counted from the first, of which the node gets
 ///     replicas
 /// @param others the addresses of the other members, by node id
 record JoinResponse(

@@ -32,7 +32,7 @@ public record Placement(int level, String release, SlotMap services, SlotMap que
                 FormatLevel.FIRST,
                 "",
                 SlotMap.evenOver(GroupKind.SERVICES, serviceGroups),
-                SlotMap.evenOver(GroupKind.QUEUES, queueGroups));
+                SlotMap.evenOver(GroupKind.DATA, queueGroups));
     }
 
     /// Returns a copy with another format level.

@@ -27,7 +27,7 @@ public final class SlotMap {
     ///
     /// @param groups 1 to 256
     public SlotMap(int groups) {
-        this(evenTable(GroupKind.QUEUES, groups));
+        this(evenTable(GroupKind.DATA, groups));
     }
 
     /// Spreads the slots evenly over the first `groups` raft groups of a kind.

@@ -103,11 +103,11 @@ final class VoterReconciler {
                 continue;
             }
             Collection<ClusterMember> groupMembers =
-                    kind == GroupKind.QUEUES
+                    kind == GroupKind.DATA
                             ? VoterPlan.forDataGroups(now.byNode().values())
                             : now.byNode().values();
             VoterPlan.Change change =
-                    kind == GroupKind.QUEUES
+                    kind == GroupKind.DATA
                             ? VoterPlan.nextChange(
                                     groupMembers,
                                     caughtUpNodes(status.id(), reachable),
@@ -186,7 +186,7 @@ final class VoterReconciler {
     /// Returns the group's round-robin index. It is shifted by kind, so that the remainder of an
     /// uneven spread goes to a different node for each kind.
     private static int roundRobinIndex(GroupKind kind, int group) {
-        return kind.number(group) - 1 + (kind == GroupKind.QUEUES ? 1 : 0);
+        return kind.number(group) - 1 + (kind == GroupKind.DATA ? 1 : 0);
     }
 
     /// Transfers the leadership to the preferred leader if necessary. Returns true if it started a
@@ -194,7 +194,7 @@ final class VoterReconciler {
     private boolean rebalanceLeader(
             GroupKind kind, GroupStatus group, Set<Integer> stable, Collection<ClusterMember> members) {
         List<Integer> mayLead = VoterPlan.eligibleLeaders(members, leastImpaired(group.voters()));
-        Set<Integer> ready = kind == GroupKind.QUEUES ? caughtUpNodes(group.id(), stable) : stable;
+        Set<Integer> ready = kind == GroupKind.DATA ? caughtUpNodes(group.id(), stable) : stable;
         if (!ready.containsAll(mayLead)) {
             // Wait while a node is down or has only just returned.
             return false;

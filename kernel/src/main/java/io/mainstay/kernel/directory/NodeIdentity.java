@@ -208,7 +208,7 @@ public record NodeIdentity(
         List<GroupInfo> groups = new ArrayList<>();
         groups.add(GroupInfo.of(GroupKind.META.id(1)));
         for (int number = 1; number <= dataGroups; number++) {
-            groups.add(GroupInfo.of(GroupKind.QUEUES.id(number)));
+            groups.add(GroupInfo.of(GroupKind.DATA.id(number)));
         }
         for (int number = 1; number <= serviceGroups; number++) {
             groups.add(GroupInfo.of(GroupKind.SERVICES.id(number)));
@@ -224,7 +224,7 @@ public record NodeIdentity(
     public boolean bootstraps(int group) {
         return switch (GroupKind.of(group)) {
             case SCRATCH, SINGLE -> true;
-            case QUEUES -> !joinsDataGroups();
+            case DATA -> !joinsDataGroups();
             case META, SERVICES -> !joined;
         };
     }

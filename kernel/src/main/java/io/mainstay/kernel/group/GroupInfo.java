@@ -14,7 +14,7 @@ public record GroupInfo(int id, GroupKind kind) {
         int number = kind.number(id);
         return switch (kind) {
             case META -> "meta";
-            case QUEUES -> Integer.toString(number);
+            case DATA -> Integer.toString(number);
             case SERVICES -> "services " + number;
             case SCRATCH -> number == 1 ? "memory" : "memory " + number;
             case SINGLE -> number == 1 ? "single" : "single " + number;

@@ -13,9 +13,9 @@ public enum GroupKind {
     /// Cluster members, placement, users and the messaging topology. One group, with a replica on
     /// every node.
     META(0, 0),
-    /// Data groups: the contents of queues and streams, which grow with the load. Replicated on
+    /// Queues, streams, topics and transactions, which grow with the load. Replicated on
     /// some nodes.
-    QUEUES(1, 9_999),
+    DATA(1, 9_999),
     /// The service registry: small, read-heavy state with a replica on every node.
     SERVICES(10_001, 19_999),
     /// Exclusive and non-durable queues, which do not outlive their node. One group per node, which

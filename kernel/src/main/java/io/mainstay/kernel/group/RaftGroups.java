@@ -207,7 +207,7 @@ public final class RaftGroups implements AutoCloseable {
         Map<Integer, GroupStorage> storage = new TreeMap<>();
         Map<Integer, Journal.ReplayHandler> replays = new HashMap<>();
         for (GroupInfo group : identity.groups(config.nodeLocalGroups())) {
-            if (identity.dataResetPending() && group.kind() == GroupKind.QUEUES) {
+            if (identity.dataResetPending() && group.kind() == GroupKind.DATA) {
                 SnapshotStore.deleteAll(platform.disk(), group.id());
             }
             GroupStorage created = factory.newStorage(group.id());
@@ -245,7 +245,7 @@ public final class RaftGroups implements AutoCloseable {
     private void resetDataGroups(Map<Integer, GroupStorage> storage) throws IOException {
         storage.forEach(
                 (id, groupStorage) -> {
-                    if (GroupKind.of(id) == GroupKind.QUEUES) {
+                    if (GroupKind.of(id) == GroupKind.DATA) {
                         groupStorage.reset();
                     }
                 });
@@ -539,7 +539,7 @@ public final class RaftGroups implements AutoCloseable {
     ///
     /// @param groups the cluster's number of data groups
     public void addDataReplicas(int groups) throws IOException {
-        Check.that(hosted(GroupKind.QUEUES).isEmpty(), "this node already has replicas of the data groups");
+        Check.that(hosted(GroupKind.DATA).isEmpty(), "this node already has replicas of the data groups");
         identity.withDataGroups(groups).write(platform.disk());
     }
 
@@ -548,7 +548,7 @@ public final class RaftGroups implements AutoCloseable {
     ///
     /// @return false if nothing was done because this node may still be a voter
     public boolean removeDataReplicas() throws IOException {
-        for (RaftGroup group : hosted(GroupKind.QUEUES)) {
+        for (RaftGroup group : hosted(GroupKind.DATA)) {
             RaftGroup.GroupStatus now = group.status();
             if (now.leader() < 0 || now.voters().contains(nodeId())) {
                 return false;

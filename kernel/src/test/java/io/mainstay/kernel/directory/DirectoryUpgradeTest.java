@@ -77,7 +77,7 @@ class DirectoryUpgradeTest {
                             group ->
                                     List.of(
                                             moved != StateMigration.NONE
-                                                            && group.kind() == GroupKind.QUEUES
+                                                            && group.kind() == GroupKind.DATA
                                                     ? new RetiredMachine(MachineId.PROBE)
                                                     : machines.computeIfAbsent(
                                                             group.id(), id -> new ValueOffsetsMachine())),
@@ -177,7 +177,7 @@ class DirectoryUpgradeTest {
 
         @Override
         public List<StateMachine<?, ?>> sources(GroupInfo group) {
-            if (group.kind() != GroupKind.QUEUES) {
+            if (group.kind() != GroupKind.DATA) {
                 return List.of();
             }
             former.add(new ValueOffsetsMachine());
@@ -216,7 +216,7 @@ class DirectoryUpgradeTest {
             assertThat(offset)
                     .isGreaterThan(old.values().stream().max(Long::compare).orElseThrow());
         }
-        node.propose(GroupKind.QUEUES.id(2), 1);
+        node.propose(GroupKind.DATA.id(2), 1);
         node.propose(GroupKind.SCRATCH.id(1), 1);
         disk.killProcess();
         open(disk);

@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 class RemovedGroupTest {
 
     private static final int SINGLE = GroupKind.SINGLE.id(1);
-    private static final int QUEUES = GroupKind.QUEUES.id(1);
+    private static final int QUEUES = GroupKind.DATA.id(1);
 
     @TempDir Path directory;
 
@@ -123,7 +123,7 @@ class RemovedGroupTest {
                 .withDataGroups(0)
                 .write(RealPlatform.at(directory).disk());
         try (Node node = open()) {
-            assertThat(node.groups.hosted(GroupKind.QUEUES)).isEmpty();
+            assertThat(node.groups.hosted(GroupKind.DATA)).isEmpty();
             assertThat(node.groups.removedGroupIds()).containsExactly(QUEUES);
             node.groups.addDataReplicas(1);
         }

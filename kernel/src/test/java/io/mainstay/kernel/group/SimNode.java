@@ -225,7 +225,7 @@ public final class SimNode {
     /// Checks that a leader can read every live payload, with the original content.
     void checkPayloads() {
         for (int group = 0; group < payloadMachines.length; group++) {
-            boolean has = !installedSnapshot[group] || GroupKind.QUEUES.has(group);
+            boolean has = !installedSnapshot[group] || GroupKind.DATA.has(group);
             if (payloadMachines[group] != null && has && group(group).activeLeaderTerm() >= 0) {
                 payloadMachines[group].check(
                         group(group).payloads(), "group %d of node %d".formatted(group, id));

@@ -85,7 +85,7 @@ public final class NodeBackupWriter implements NodeBackup {
     void write(OutputStream to) throws IOException {
         SnapshotLoadPolicy.requireLoaded(groups);
         if (!groups.isStandalone()) {
-            if (groups.hosted(GroupKind.QUEUES).isEmpty()) {
+            if (groups.hosted(GroupKind.DATA).isEmpty()) {
                 throw new IOException(
                         "This node has no data replicas: run the backup on a node that has them ('mainstay cluster status --groups' lists them)");
             }

@@ -60,7 +60,7 @@ public final class LocalReplicaManager {
     /// Whether a change may be needed. Only then is it worth querying the other nodes.
     boolean mayNeedChange() {
         Collection<ClusterMember> members = cluster.members().byNode().values();
-        boolean hasReplicas = !groups.hosted(GroupKind.QUEUES).isEmpty();
+        boolean hasReplicas = !groups.hosted(GroupKind.DATA).isEmpty();
         return !restartRequested.isDone()
                 && members.size() > 1
                 && ReplacementReconciler.supportsReplicaMoves(placement.placement())
@@ -78,7 +78,7 @@ public final class LocalReplicaManager {
         if (!now.canStop(self)) {
             return;
         }
-        if (!groups.hosted(GroupKind.QUEUES).isEmpty()) {
+        if (!groups.hosted(GroupKind.DATA).isEmpty()) {
             if (new DataReplicaPlacement(now).canRelease(self)) {
                 releaseReplicas();
             }

@@ -37,7 +37,7 @@ public record RaftGroupReport(
     }
 
     public boolean isDataGroup() {
-        return GroupKind.of(id) == GroupKind.QUEUES;
+        return GroupKind.of(id) == GroupKind.DATA;
     }
 
     static void write(List<RaftGroupReport> all, FieldWriter out) {

@@ -222,7 +222,7 @@ public record NodeCore(
             raiseFormatLevel(groups.meta(), placement);
         }
         if (config.values().isOn("cluster.replicas")
-                && groups.hosted(GroupKind.QUEUES).isEmpty()
+                && groups.hosted(GroupKind.DATA).isEmpty()
                 && ReplacementReconciler.supportsReplicaMoves(placement.placement())
                 && cluster.isAmongFirstDataNodes(DATA_REPLICAS)) {
             LOG.info("Acquiring data replicas on this node");

@@ -236,7 +236,7 @@ public final class ServerNode implements StartedNode {
                         heads::endpoints,
                         metrics,
                         parts::add),
-                !core.groups().hosted(GroupKind.QUEUES).isEmpty(),
+                !core.groups().hosted(GroupKind.DATA).isEmpty(),
                 parts);
         vitals.onStarted();
     }

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 class ReplicaMovePlanTest {
 
     private static final int META = GroupKind.META.id(1);
-    private static final int QUEUES = GroupKind.QUEUES.id(1);
+    private static final int QUEUES = GroupKind.DATA.id(1);
     private static final long GIB = 1L << 30;
 
     private final TreeMap<Integer, NodeCapacity> capacities = new TreeMap<>();

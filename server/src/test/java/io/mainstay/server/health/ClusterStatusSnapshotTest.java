@@ -17,7 +17,7 @@ import java.util.TreeMap;
 class ClusterStatusSnapshotTest {
 
     private static final int META = GroupKind.META.id(1);
-    private static final int QUEUES = GroupKind.QUEUES.id(1);
+    private static final int QUEUES = GroupKind.DATA.id(1);
 
     private static RaftGroupReport meta(List<Integer> voters, long applied) {
         return new RaftGroupReport(META, "meta", 5, 1, voters, applied, 20_001);

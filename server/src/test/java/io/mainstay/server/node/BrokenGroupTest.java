@@ -68,14 +68,14 @@ class BrokenGroupTest {
             NodeCore core = first.start("a");
             assertThat(creates(core, 2, "/before", 0)).isTrue();
             poison(core, GroupKind.SERVICES.id(1), MachineId.COORDINATION);
-            poison(core, GroupKind.QUEUES.id(1), MachineId.QUEUES);
+            poison(core, GroupKind.DATA.id(1), MachineId.QUEUES);
         }
         try (InProcessCluster second = new InProcessCluster(directory, Map.of())) {
             NodeCore core = second.start("a");
             assertThat(creates(core, 2, "/before/after", 0)).isTrue();
             assertThat(creates(core, 1, "/rejected", 0)).isFalse();
             assertThat(tree(core, 1).hasFailed()).isTrue();
-            assertThat(core.groups().group(GroupKind.QUEUES.id(1)).isPermanentlyFenced()).isTrue();
+            assertThat(core.groups().group(GroupKind.DATA.id(1)).isPermanentlyFenced()).isTrue();
             assertThat(core.isReady()).isFalse();
         }
     }

@@ -150,7 +150,7 @@ class ReplicasTest {
     }
 
     private static boolean allVote(NodeCore node) {
-        return node.groups().hosted(GroupKind.QUEUES).stream()
+        return node.groups().hosted(GroupKind.DATA).stream()
                 .allMatch(group -> group.status().voters().size() == 3);
     }
 
@@ -164,16 +164,16 @@ class ReplicasTest {
         cores.join("three", one);
         for (String name : List.of("two", "three")) {
             NodeCore without = cores.all().get(name);
-            assertThat(without.groups().hosted(GroupKind.QUEUES)).isEmpty();
+            assertThat(without.groups().hosted(GroupKind.DATA)).isEmpty();
             without.close();
             NodeCore again = cores.restart(name, Map.of("cluster.replicas", "true"));
-            assertThat(again.groups().hosted(GroupKind.QUEUES)).isNotEmpty();
+            assertThat(again.groups().hosted(GroupKind.DATA)).isNotEmpty();
         }
         await().atMost(TIMEOUT).until(() -> allVote(one));
     }
 
     private static boolean hasVoters(NodeCore node, Integer... voters) {
-        return node.groups().hosted(GroupKind.QUEUES).stream()
+        return node.groups().hosted(GroupKind.DATA).stream()
                 .allMatch(group -> Set.copyOf(group.status().voters()).equals(Set.of(voters)));
     }
 
@@ -188,7 +188,7 @@ class ReplicasTest {
     /// @param voters the expected voters afterwards
     private void move(String from, String to, Integer... voters) throws Exception {
         NodeCore giving = cores.all().get(from);
-        int groups = giving.groups().hosted(GroupKind.QUEUES).size();
+        int groups = giving.groups().hosted(GroupKind.DATA).size();
         ClusterManager cluster = giving.cluster();
         cluster.setReplicaPreference(giving.groups().nodeId(), ClusterMember.ReplicaPreference.ELSEWHERE).get(60, TimeUnit.SECONDS);
         cluster.setReplicaPreference(cores.all().get(to).groups().nodeId(), ClusterMember.ReplicaPreference.WANTED)
@@ -196,10 +196,10 @@ class ReplicasTest {
         assertThat(giving.groups().removeDataReplicas()).as("nobody has them yet").isFalse();
         cores.all().get(to).groups().addDataReplicas(groups);
         NodeCore taking = restart(to);
-        assertThat(taking.groups().hosted(GroupKind.QUEUES)).hasSize(groups);
+        assertThat(taking.groups().hosted(GroupKind.DATA)).hasSize(groups);
         await().atMost(TIMEOUT).until(() -> hasVoters(taking, voters) && hasVoters(giving, voters));
         await().atMost(TIMEOUT).until(() -> giving.groups().removeDataReplicas());
-        assertThat(restart(from).groups().hosted(GroupKind.QUEUES)).isEmpty();
+        assertThat(restart(from).groups().hosted(GroupKind.DATA)).isEmpty();
     }
 
     /// The node that bootstrapped the cluster releases its replicas and later acquires them again,
@@ -214,7 +214,7 @@ class ReplicasTest {
         cores.join("two", one);
         cores.join("three", one);
         await().atMost(TIMEOUT).until(() -> allVote(one));
-        assertThat(cores.join("four", one).groups().hosted(GroupKind.QUEUES)).isEmpty();
+        assertThat(cores.join("four", one).groups().hosted(GroupKind.DATA)).isEmpty();
         move("one", "four", 2, 3, 4);
         publish(cores.all().get("four"), queue, MESSAGES - 2_000, MESSAGES);
         move("four", "one", 1, 2, 3);

@@ -88,7 +88,7 @@ class ThreeNodesTest {
     private static boolean allVote(NodeCore node) {
         return node.groups().hosted().stream()
                 .filter(group -> !group.info().kind().isNodeLocal())
-                .filter(group -> group.info().kind() != GroupKind.QUEUES)
+                .filter(group -> group.info().kind() != GroupKind.DATA)
                 .map(RaftGroup::status)
                 .allMatch(group -> group.voters().size() == 3);
     }
@@ -113,7 +113,7 @@ class ThreeNodesTest {
         register(again, "after");
         await().atMost(TIMEOUT).until(() -> hasService(nodes.all().get("two"), "after"));
         await().atMost(TIMEOUT)
-                .until(() -> isSpread(GroupKind.QUEUES) && isSpread(GroupKind.SERVICES));
+                .until(() -> isSpread(GroupKind.DATA) && isSpread(GroupKind.SERVICES));
         assertThat(isOnTime()).isTrue();
     }
 

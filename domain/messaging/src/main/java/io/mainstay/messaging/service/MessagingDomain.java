@@ -31,7 +31,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// Plugs messaging into the node. The topology is stored in `meta`, and the queues' messages in
-/// raft groups of the kinds `QUEUES` and `SCRATCH`.
+/// raft groups of the kinds `DATA` and `SCRATCH`.
 public final class MessagingDomain implements Domain {
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
@@ -93,7 +93,7 @@ public final class MessagingDomain implements Domain {
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
         return switch (group.kind()) {
             case META -> List.of(topology);
-            case QUEUES, SCRATCH, SINGLE -> List.of(messaging.machineFor(group));
+            case DATA, SCRATCH, SINGLE -> List.of(messaging.machineFor(group));
             case SERVICES -> List.of();
         };
     }

@@ -14,7 +14,7 @@ import java.util.List;
 final class MessagingTestCluster implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final int QUEUES = GroupKind.QUEUES.id(1);
+    private static final int QUEUES = GroupKind.DATA.id(1);
 
     private final List<MessagingTestNode> nodes = new ArrayList<>();
 

@@ -123,7 +123,7 @@ final class MessagingTestNode implements AutoCloseable {
 
     /// Makes another node a voter in all replicated raft groups.
     void promoteToVoter(MessagingTestNode other) {
-        for (int group : new int[] {GroupKind.META.id(1), GroupKind.QUEUES.id(1)}) {
+        for (int group : new int[] {GroupKind.META.id(1), GroupKind.DATA.id(1)}) {
             await().atMost(TIMEOUT)
                     .until(
                             () ->

@@ -79,7 +79,7 @@ class PoisonedGroupTest {
                                 List.of(
                                         switch (group.kind()) {
                                             case META -> machine;
-                                            case QUEUES -> poisonable(messaging.machineFor(group));
+                                            case DATA -> poisonable(messaging.machineFor(group));
                                             case SERVICES, SCRATCH, SINGLE ->
                                                     messaging.machineFor(group);
                                         }));

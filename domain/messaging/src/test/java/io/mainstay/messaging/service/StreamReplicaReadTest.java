@@ -38,7 +38,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 class StreamReplicaReadTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
-    private static final int GROUP = GroupKind.QUEUES.id(1);
+    private static final int GROUP = GroupKind.DATA.id(1);
     private static final int MESSAGES = 200;
     private static final int PREFETCH = 20;
 

@@ -84,7 +84,7 @@ class TopologyReadBarrierTest {
     }
 
     private final SlowGroup meta = new SlowGroup(GroupKind.META.id(1));
-    private final SlowGroup queues = new SlowGroup(GroupKind.QUEUES.id(1));
+    private final SlowGroup queues = new SlowGroup(GroupKind.DATA.id(1));
     private final List<String> notifications = new ArrayList<>();
     private final List<ProposalOutcome> outcomes = new ArrayList<>();
 

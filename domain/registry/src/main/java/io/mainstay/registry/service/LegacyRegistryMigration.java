@@ -14,7 +14,7 @@ import java.util.TreeMap;
 public final class LegacyRegistryMigration implements StateMigration {
 
     /// The raft group that stored the protection switch.
-    private static final int LEGACY_PROTECTION_GROUP = GroupKind.QUEUES.id(1);
+    private static final int LEGACY_PROTECTION_GROUP = GroupKind.DATA.id(1);
 
     private final SlotMap slots;
     private final TreeMap<Integer, RegistryMachine> legacyMachines = new TreeMap<>();
@@ -30,7 +30,7 @@ public final class LegacyRegistryMigration implements StateMigration {
 
     @Override
     public List<StateMachine<?, ?>> sources(GroupInfo group) {
-        return group.kind() == GroupKind.QUEUES
+        return group.kind() == GroupKind.DATA
                 ? List.of(legacyMachines.computeIfAbsent(group.id(), _ -> newDetachedMachine()))
                 : List.of();
     }

@@ -80,7 +80,7 @@ public final class RegistryDomain implements Domain {
         return switch (group.kind()) {
             case SERVICES -> List.of(registry.machineFor(group));
             // Early releases stored the registry in these groups.
-            case QUEUES -> List.of(new RetiredMachine(MachineId.REGISTRY));
+            case DATA -> List.of(new RetiredMachine(MachineId.REGISTRY));
             case META, SCRATCH, SINGLE -> List.of();
         };
     }

@@ -52,7 +52,7 @@ final class ReplicaTracker implements ReplicationStatus {
         this.brokers = brokers;
         this.rpc = rpc;
         groups.put(meta.id(), meta);
-        hosted.hosted(GroupKind.QUEUES).forEach(group -> groups.put(group.id(), group));
+        hosted.hosted(GroupKind.DATA).forEach(group -> groups.put(group.id(), group));
     }
 
     /// Registers the handler for report requests from other nodes.

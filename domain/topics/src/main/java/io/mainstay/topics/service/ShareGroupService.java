@@ -96,7 +96,7 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
         this.settings = settings;
         this.deadLetters = deadLetters;
         this.topicStore = topicStore;
-        for (RaftGroup group : hosted.hosted(GroupKind.QUEUES)) {
+        for (RaftGroup group : hosted.hosted(GroupKind.DATA)) {
             SharesMachine machine = machines.apply(group.id());
             machine.listener(watches::notifyChanged);
             replicas.put(

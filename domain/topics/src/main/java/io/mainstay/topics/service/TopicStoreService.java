@@ -121,7 +121,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             workers.add(new WorkerPool(platform.threads(), "mainstay-log-reader-" + i, 1));
         }
         this.reader = new PartitionReader(workers, new ReadFailureLogger(platform.clock()));
-        for (RaftGroup group : hosted.hosted(GroupKind.QUEUES)) {
+        for (RaftGroup group : hosted.hosted(GroupKind.DATA)) {
             PartitionsMachine machine = machines.apply(group.id());
             groups.put(group.id(), new PartitionRaftGroup(group, machine, reconciler::requestReconcile));
             machine.listener(this::onPartitionChanged);

@@ -47,7 +47,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /// Assembles the topics domain of a node. Topic metadata is stored in `meta`; partitions and
-/// consumer groups are stored in the data raft groups (kind `QUEUES`).
+/// consumer groups are stored in the data raft groups (kind `DATA`).
 public final class TopicsDomain implements Domain {
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
@@ -86,7 +86,7 @@ public final class TopicsDomain implements Domain {
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
         return switch (group.kind()) {
             case META -> List.of(topics, acls, quotas, groupSettings);
-            case QUEUES ->
+            case DATA ->
                     List.of(
                             partitionsOf(group.id()),
                             consumersOf(group.id()),
@@ -156,7 +156,7 @@ public final class TopicsDomain implements Domain {
                         this::sharesOf);
         shares = shareService;
         context.services().register(ShareGroupDelivery.class, shareService);
-        List<RaftGroup> data = hosted.hosted(GroupKind.QUEUES);
+        List<RaftGroup> data = hosted.hosted(GroupKind.DATA);
         TransactionStateStore transactionStore =
                 new TransactionStateStore(
                         data,

@@ -92,7 +92,7 @@ final class SimulatedBroker {
             throw new AssertionError(e);
         }
         List<RaftGroup> data =
-                host.groups().hosted(GroupKind.QUEUES).stream().map(this::faulty).toList();
+                host.groups().hosted(GroupKind.DATA).stream().map(this::faulty).toList();
         TransactionStateStore log =
                 new TransactionStateStore(data, topicStore, producers::get, () -> FormatLevel.NEWEST);
         topicStore.setTransactionStore(log);

@@ -22,7 +22,7 @@ import java.util.function.Function;
 /// @param <R> the outcome of a command
 final class FirstGroupTable<R> {
 
-    private static final int GROUP = GroupKind.QUEUES.id(1);
+    private static final int GROUP = GroupKind.DATA.id(1);
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
     private record Proposer<R>(RaftGroup group, CommandBatcher<R> commands) {}
@@ -64,7 +64,7 @@ final class FirstGroupTable<R> {
                         return unknown.apply(reason);
                     }
                 };
-        for (RaftGroup hosted : groups.hosted(GroupKind.QUEUES)) {
+        for (RaftGroup hosted : groups.hosted(GroupKind.DATA)) {
             if (hosted.id() == GROUP) {
                 proposer =
                         new Proposer<>(

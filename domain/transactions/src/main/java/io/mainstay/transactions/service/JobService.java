@@ -34,7 +34,7 @@ import java.util.regex.Pattern;
 final class JobService implements JobScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobService.class);
-    private static final int GROUP = GroupKind.QUEUES.id(1);
+    private static final int GROUP = GroupKind.DATA.id(1);
     private static final long MAX_PENDING_BYTES = 16L << 20;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,80}");
 
@@ -65,7 +65,7 @@ final class JobService implements JobScheduler {
     }
 
     void start(RaftGroups groups) {
-        for (RaftGroup hosted : groups.hosted(GroupKind.QUEUES)) {
+        for (RaftGroup hosted : groups.hosted(GroupKind.DATA)) {
             if (hosted.id() == GROUP) {
                 commands =
                         new CommandBatcher<>(hosted, MachineId.JOBS, MAX_PENDING_BYTES, UNANSWERED);

@@ -85,7 +85,7 @@ final class RowLockService implements RowLocks {
     }
 
     void start(RaftGroups hosted) {
-        for (RaftGroup group : hosted.hosted(GroupKind.QUEUES)) {
+        for (RaftGroup group : hosted.hosted(GroupKind.DATA)) {
             groups.put(group.id(), group);
             batchers.put(
                     group.id(),

@@ -68,7 +68,7 @@ public final class TransactionDomain implements Domain {
 
     @Override
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
-        if (group.kind() != GroupKind.QUEUES) {
+        if (group.kind() != GroupKind.DATA) {
             return List.of();
         }
         List<StateMachine<?, ?>> machines = new ArrayList<>(transactions.jobs().machines(group));

@@ -130,7 +130,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
     /// Starts accepting changes. Call after the raft groups have started.
     public void start(RaftGroups raftGroups) {
         idGenerator = new SnowflakeIds(platform.clock()::wallMs, raftGroups.nodeId());
-        for (RaftGroup group : raftGroups.hosted(GroupKind.QUEUES)) {
+        for (RaftGroup group : raftGroups.hosted(GroupKind.DATA)) {
             groupById(group.id()).start(group, platform.clock());
         }
         Threads threads = platform.threads();

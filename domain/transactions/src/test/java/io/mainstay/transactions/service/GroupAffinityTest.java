@@ -14,7 +14,7 @@ class GroupAffinityTest {
 
     private static final String PREFIX = "knötchen-9:8091:";
 
-    private final SlotMap slots = SlotMap.evenOver(GroupKind.QUEUES, 8);
+    private final SlotMap slots = SlotMap.evenOver(GroupKind.DATA, 8);
 
     @Test
     void picksTheFirstGidThatMapsToThePreferredGroup() {

@@ -127,7 +127,7 @@ final class AdminFixture implements AutoCloseable {
                                 switch (group.kind()) {
                                     case META -> List.of(users, topologyMachine);
                                     case SERVICES -> List.of(registry.machineFor(group));
-                                    case QUEUES, SCRATCH, SINGLE ->
+                                    case DATA, SCRATCH, SINGLE ->
                                             List.of(messaging.machineFor(group));
                                 });
         opened.set(groups);

@@ -106,7 +106,7 @@ final class RabbitFixture implements AutoCloseable {
                                 switch (group.kind()) {
                                     case META -> List.of(users, topologyMachine);
                                     case SERVICES -> List.of();
-                                    case QUEUES, SCRATCH, SINGLE ->
+                                    case DATA, SCRATCH, SINGLE ->
                                             List.of(messaging.machineFor(group));
                                 });
         groups.start();
@@ -157,7 +157,7 @@ final class RabbitFixture implements AutoCloseable {
 
     /// Makes the raft groups of all queues unavailable.
     void takeQueuesDown() throws InterruptedException {
-        List<RaftGroup> holders = new ArrayList<>(groups.hosted(GroupKind.QUEUES));
+        List<RaftGroup> holders = new ArrayList<>(groups.hosted(GroupKind.DATA));
         holders.addAll(groups.hosted(GroupKind.SCRATCH));
         CountDownLatch down = new CountDownLatch(holders.size());
         for (RaftGroup group : holders) {

@@ -305,7 +305,7 @@ public final class LocalGroup implements RaftGroup {
         // Data groups are served by their leader, so startup need not wait for a follower that is
         // still catching up.
         return follows
-                && (info.kind() == GroupKind.QUEUES
+                && (info.kind() == GroupKind.DATA
                         || log.hasLeaderHighWatermark() && applied + 1 >= log.committedEnd());
     }
 

@@ -37,7 +37,7 @@ final class CommitNotifyPolicy {
     /// @param mayDelay whether a notification is outstanding and no command submitted on this node
     ///     is pending
     int maxDelayMs(long end, boolean mayDelay, long now) {
-        if (kind == GroupKind.QUEUES) {
+        if (kind == GroupKind.DATA) {
             return mayDelay ? DATA_GROUP_DELAY_MS : 0;
         }
         if (end != logEnd) {

@@ -258,7 +258,7 @@ public final class PeerChannel implements NetworkChannel {
     /// Whether the snapshot's payloads and files are stored locally, so that the snapshot itself
     /// may be fetched.
     private boolean isReadyForSnapshot(FetchSnapshotRequestData request, int node) {
-        if (group.info.kind() != GroupKind.QUEUES) {
+        if (group.info.kind() != GroupKind.DATA) {
             return true;
         }
         var snapshot = request.topics().get(0).partitions().get(0).snapshotId();

@@ -25,7 +25,7 @@ class RemoteCommandLogTest implements SessionLink, QueueClusterView {
     private final List<SessionRequest.Propose> sent = new ArrayList<>();
     private final List<String> completed = new ArrayList<>();
     private final RemoteCommandLog log =
-            new RemoteCommandLog(new RemoteSessionManager(this, this, 1, () -> 0, 60_000), GroupKind.QUEUES.id(1));
+            new RemoteCommandLog(new RemoteSessionManager(this, this, 1, () -> 0, 60_000), GroupKind.DATA.id(1));
 
     private void publish(String... names) {
         for (String name : names) {
