@@ -39,7 +39,8 @@ class ArrowsTest {
                     Map.entry("platform.Disk", "planted.kernel.journal.Log log;"),
                     Map.entry("kernel.journal.Log", "planted.kernel.group.Raft raft;"),
                     Map.entry("kernel.group.Raft", "planted.stock.api.Stock stock;"),
-                    Map.entry("stock.api.Stock", "planted.head.soap.Soap head;"),
+                    Map.entry("kernel.group.engine.Engine", ""),
+Map.entry("stock.api.Stock", "planted.head.soap.Soap head; planted.kernel.group.engine.Engine engine;"),
                     Map.entry(
                             "stock.service.Shelves",
                             "planted.money.service.Till till; planted.stock.state.Rows rows;"),

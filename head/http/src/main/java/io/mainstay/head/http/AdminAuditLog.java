@@ -17,6 +17,7 @@ final class AdminAuditLog {
     ///     so that a name cannot forge a log line
     static void log(ClientPrincipal principal, String action, Object outcome) {
         if (LOG.isInfoEnabled()) {
+            // Filters on the audit log match on "Refused", so that word stays.
             LOG.info(
                     "{} by {}: {}",
                     sanitize(action),

@@ -32,7 +32,7 @@ public final class GroupRunner {
     }
 
     /// Creates the group's rebuilder, given the callback that installs the new engine and applier.
-    interface RebuilderFactory {
+    public interface RebuilderFactory {
         GroupRebuilder create(GroupRebuilder.Installer installer);
     }
 

@@ -21,7 +21,7 @@ public final class SessionFormats {
                     GoldenFormat.of("peer/queue-request", SessionRequest.class, SessionRequestCodec::encode, SessionRequestCodec::decode)
                             .withExamples(
                                     List.of(commit(null), commit(new PublishId("publisher", 9))))
-                            .exempting("ConsumerSpec.windowSize"),
+                            .exempting("ConsumerSpec.window"),
                     GoldenFormat.of(
                                     "peer/queue-response",
                                     SessionResponse.class,
